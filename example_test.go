@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/alerts"
 )
 
-// docs/library.md quotes this file.
+// This example is quoted in docs/library.md, as is the rest of this file.
 
 func ExampleRun() {
 	spec, err := kafkasim.Load("testdata/orders.yaml", "replications=8")
@@ -26,7 +26,7 @@ func ExampleRun() {
 		fmt.Println(objective.Expression, objective.Verdict)
 	}
 	if set.Cause != nil && len(set.Cause.Cures) > 0 {
-		fmt.Println("fix:", set.Cause.Cures[0].Set)
+		fmt.Println("fix:", set.Cause.Cures[0].Overrides)
 	}
 	// Output:
 	// loss.bound.acked == 0 fail

@@ -26,21 +26,21 @@ const Version = "0.1.0"
 type Options struct {
 	// Plane selects the model, like --plane: "auto" (the default), "batch", "flow" or "years".
 	Plane string
-	// Workers is the number of runs that are simulated at a time. The default is GOMAXPROCS.
-	// It does not affect the result.
+	// Workers is the number of runs that are simulated in parallel. The default is GOMAXPROCS. It
+	// does not affect the result.
 	Workers int
 	// Progress, if set, is called after each run, from one goroutine at a time.
 	Progress func(done, total int)
-	// Alerts loads the Prometheus rules of a scenario that has alerts:. Set it to Load of package
-	// reports/alerts. If it is nil, Run rejects such a scenario.
+	// Alerts loads the Prometheus rules of a scenario that has an alerts: key. Set it to the Load
+	// function of package reports/alerts. If it is nil, Run rejects such a scenario.
 	Alerts models.AlertLoader
-	// SkipCause leaves out the search for the root cause and its fixes, which needs further runs.
+	// SkipCause skips the search for the root cause and its fixes, which needs additional runs.
 	SkipCause bool
 
-	// The remaining fields serve the kafkasim command, and may change in any release.
+	// The remaining fields exist for the kafkasim command and may change in any release.
 
 	// Cache, if set, shares sampled incidents between calls of Run.
-	Cache *models.Stock
+	Cache *models.Cache
 	// Simulator, if set, is called once instead of models.Simulate.
 	Simulator models.Simulator
 	// Replayer, if set, is initialized by Run so that the caller can replay single runs afterwards.
@@ -48,26 +48,27 @@ type Options struct {
 }
 
 // Run simulates spec, evaluates its objectives, and finds the root cause of the worst outcome and
-// the changes that fix it. If spec has precision:, Run adds runs until that precision is reached or
-// max_time is over. A failed objective is not an error: its verdict is in the result.
+// the changes that fix it. If spec has a precision: key, Run adds runs until that precision is
+// reached or max_time has elapsed. A failed objective is not an error: its verdict is in the
+// result.
 //
-// If ctx ends or a run fails, Run returns the error along with the result of the runs that had
+// If ctx is done or a run fails, Run returns the error along with the result of the runs that had
 // finished. That result may be nil, and has no root cause.
 func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error) {
 	if spec == nil {
 		return nil, errors.New("the scenario is nil; read one with Load")
 	}
 	o = o.withDefaults()
-	*o.Replayer = replay.Replayer{Spec: spec, Plane: o.Plane, Cache: o.Cache}
+	*o.Replayer = replay.Replayer{Spec: spec, Model: o.Plane, Cache: o.Cache}
 	set, err := simulateToPrecision(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
 		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,
-		Stock: o.Cache, Studied: o.Replayer.KeepStudy,
+		Cache: o.Cache, OnYearStudy: o.Replayer.SetYearStudy,
 	})
 	if set == nil || set.Replications == 0 {
 		return set, err
 	}
 	o.Replayer.Set = set
-	objectives.Judge(set, spec)
+	objectives.Evaluate(set, spec)
 	if err != nil || o.SkipCause {
 		return set, err
 	}
@@ -86,7 +87,7 @@ func (o Options) withDefaults() Options {
 		o.Alerts = rejectAlerts
 	}
 	if o.Cache == nil {
-		o.Cache = &models.Stock{}
+		o.Cache = &models.Cache{}
 	}
 	if o.Simulator == nil {
 		o.Simulator = models.Simulate

@@ -13,16 +13,16 @@ import (
 
 const ordersFile = "testdata/orders.yaml"
 
-func load(t *testing.T, name string, set ...string) *scenario.Spec {
+func mustLoad(t *testing.T, name string, overrides ...string) *scenario.Spec {
 	t.Helper()
-	spec, err := kafkasim.Load(name, set...)
+	spec, err := kafkasim.Load(name, overrides...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return spec
 }
 
-func TestRunRejectsWhatItCannotSimulate(t *testing.T) {
+func TestRunRejectsInvalidSpecAndOptions(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		spec    *scenario.Spec
@@ -30,8 +30,8 @@ func TestRunRejectsWhatItCannotSimulate(t *testing.T) {
 		want    string
 	}{
 		{nil, kafkasim.Options{}, "the scenario is nil"},
-		{load(t, ordersFile), kafkasim.Options{Plane: "days"}, "auto, batch, flow and years"},
-		{load(t, "testdata/alerts.yaml"), kafkasim.Options{}, "set Options.Alerts"},
+		{mustLoad(t, ordersFile), kafkasim.Options{Plane: "days"}, "auto, batch, flow and years"},
+		{mustLoad(t, "testdata/alerts.yaml"), kafkasim.Options{}, "set Options.Alerts"},
 	} {
 		set, err := kafkasim.Run(t.Context(), c.spec, c.options)
 		if set != nil || err == nil || !strings.Contains(err.Error(), c.want) {
@@ -42,7 +42,7 @@ func TestRunRejectsWhatItCannotSimulate(t *testing.T) {
 
 func TestRunAddsRunsUntilThePrecisionIsReached(t *testing.T) {
 	t.Parallel()
-	spec := load(t, ordersFile, "replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}")
+	spec := mustLoad(t, ordersFile, "replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}")
 	set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{SkipCause: true})
 	if err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func TestCanceledRunReturnsTheFinishedRuns(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	options := kafkasim.Options{Workers: 1, Progress: func(int, int) { cancel() }}
-	set, err := kafkasim.Run(ctx, load(t, ordersFile, "replications=1000"), options)
+	set, err := kafkasim.Run(ctx, mustLoad(t, ordersFile, "replications=1000"), options)
 	if !errors.Is(err, context.Canceled) || set == nil {
 		t.Fatalf("got error %v, want context.Canceled and a result", err)
 	}

@@ -13,7 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// maxFileSize limits a scenario and each file that it names, in bytes. The command has the same limit.
+// maxFileSize is the size limit, in bytes, for a scenario and for each file that it references. The
+// kafkasim command has the same limit.
 const maxFileSize = 16 << 20
 
 // Load reads a scenario from the file name or, if there is no such file, the built-in scenario of
@@ -41,7 +42,7 @@ func Load(name string, set ...string) (*scenario.Spec, error) {
 		return readFile(file)
 	}})
 	if len(problems) == 0 {
-		problems = spec.Unrunnable()
+		problems = spec.BlockingProblems()
 	}
 	if len(problems) == 0 {
 		return spec, nil
@@ -66,7 +67,7 @@ func readScenario(name string) ([]byte, error) {
 			return builtIn.Source, nil
 		}
 	}
-	if near := scenarios.Nearest(name); isMissing && near != "" {
+	if near := scenarios.SuggestName(name); isMissing && near != "" {
 		return nil, fmt.Errorf("cannot read the scenario: %w; did you mean the built-in scenario %s?", err, near)
 	}
 	return nil, fmt.Errorf("cannot read the scenario: %w", err)

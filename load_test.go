@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func writeFile(t *testing.T, name, text string) string {
+func writeTempFile(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -21,9 +21,9 @@ func writeFile(t *testing.T, name, text string) string {
 	return path
 }
 
-func TestLoadReadsNamedFilesRelativeToTheScenario(t *testing.T) {
+func TestLoadResolvesFilesRelativeToTheScenario(t *testing.T) {
 	t.Parallel()
-	spec := load(t, "testdata/alerts.yaml")
+	spec := mustLoad(t, "testdata/alerts.yaml")
 	if len(spec.Files) != 1 || !strings.Contains(spec.Files[0].Text, "UnderReplicated") {
 		t.Errorf("got files %v, want testdata/rules.yaml", spec.Files)
 	}
@@ -31,7 +31,7 @@ func TestLoadReadsNamedFilesRelativeToTheScenario(t *testing.T) {
 
 func TestLoadAppliesOverridesToABuiltInScenario(t *testing.T) {
 	t.Parallel()
-	spec := load(t, "leader-crash-acks-1", "seed=7", "replications=3", "seed=42")
+	spec := mustLoad(t, "leader-crash-acks-1", "seed=7", "replications=3", "seed=42")
 	if spec.Name != "leader-crash-acks-1" || spec.Seed != 42 || spec.Replications != 3 {
 		t.Errorf("scenario %s, seed %d, %d runs", spec.Name, spec.Seed, spec.Replications)
 	}
@@ -42,14 +42,14 @@ func TestLoadPrefersAFileToABuiltInScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Chdir(filepath.Dir(writeFile(t, "frozen-leader", string(source))))
+	t.Chdir(filepath.Dir(writeTempFile(t, "frozen-leader", string(source))))
 	if err := os.Mkdir("leader-crash-acks-1", 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if got := load(t, "frozen-leader").Name; got != "orders" {
+	if got := mustLoad(t, "frozen-leader").Name; got != "orders" {
 		t.Errorf("got scenario %s, want the one in the file", got)
 	}
-	load(t, "leader-crash-acks-1") // a directory does not hide a built-in scenario
+	mustLoad(t, "leader-crash-acks-1") // a directory does not hide a built-in scenario
 }
 
 func TestLoadErrors(t *testing.T) {
@@ -61,7 +61,7 @@ func TestLoadErrors(t *testing.T) {
 	}{
 		{"leader-crash-acks-2", nil, "did you mean the built-in scenario leader-crash-acks-1?"},
 		{"testdata", nil, "cannot read the scenario"},
-		{writeFile(t, "large.yaml", strings.Repeat("#", 16<<20+1)), nil, "larger than 16 MiB"},
+		{writeTempFile(t, "large.yaml", strings.Repeat("#", 16<<20+1)), nil, "larger than 16 MiB"},
 		{ordersFile, []string{"seed"}, "override seed: "},
 		{ordersFile, []string{"cluster.brokres=3"}, "brokres"},
 		{ordersFile, []string{"alerts=[missing.yaml]"}, "missing.yaml"},
@@ -78,7 +78,7 @@ func TestLoadErrors(t *testing.T) {
 
 func TestLoadReportsEveryProblemWithItsLine(t *testing.T) {
 	t.Parallel()
-	path := writeFile(t, "broken.yaml", "scenario: broken\nduration: soon\ncluster: {brokers: many}\n")
+	path := writeTempFile(t, "broken.yaml", "scenario: broken\nduration: soon\ncluster: {brokers: many}\n")
 	_, err := kafkasim.Load(path)
 	if _, is := errors.AsType[scenario.Problem](err); !is {
 		t.Fatalf("got error %v, want a scenario.Problem", err)

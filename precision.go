@@ -9,31 +9,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// simulateToPrecision simulates spec. If spec has precision:, it doubles the number of runs until
-// the metric is precise enough. If max_time is over first, the result is partial.
+// simulateToPrecision simulates spec. If spec has a precision: key, it doubles the number of runs
+// until the metric is precise enough. If max_time elapses first, the result is partial.
 func simulateToPrecision(ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-	asked := spec.Precision
-	if asked == nil {
+	precision := spec.Precision
+	if precision == nil {
 		return simulate(ctx, spec, options)
 	}
-	limited, cancel := context.WithTimeout(ctx, asked.MaxTime)
+	deadlineCtx, cancel := context.WithTimeout(ctx, precision.MaxTime)
 	defer cancel()
-	if plane, err := models.ChoosePlane(spec, options.Plane); err == nil && plane == "years" {
-		return simulateYearsToPrecision(ctx, limited, simulate, spec, options)
+	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model == "years" {
+		return simulateYearsToPrecision(ctx, deadlineCtx, simulate, spec, options)
 	}
-	var last *result.Set // of a whole doubling
-	options.More = func(done *result.Set) int {
+	var last *result.Set // result of the last completed doubling
+	options.NextReplicationCount = func(done *result.Set) int {
 		last = done
-		if done.RelativeError(asked.Metric) <= asked.RelativeError {
+		if done.RelativeError(precision.Metric) <= precision.RelativeError {
 			return done.Replications
 		}
 		return 2 * done.Replications
 	}
-	set, err := simulate(limited, spec, options)
+	set, err := simulate(deadlineCtx, spec, options)
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return set, err
 	}
-	if set == nil || last != nil && set.Replications < last.Replications { // a day begins each doubling anew
+	if set == nil || last != nil && set.Replications < last.Replications { // the flow model restarts from zero runs at each doubling
 		set = last
 	}
 	if set == nil || set.Replications == 0 {
@@ -43,24 +43,25 @@ func simulateToPrecision(ctx context.Context, simulate models.Simulator, spec *s
 	return set, nil
 }
 
-// simulateYearsToPrecision always finishes the first pass of the yearly model, because there is no
-// result before it. It starts further passes only until limited ends.
-func simulateYearsToPrecision(ctx, limited context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+// simulateYearsToPrecision runs the yearly model until the metric is precise enough. It always
+// finishes the first pass, because there is no result before that, and starts further passes only
+// until deadlineCtx is done.
+func simulateYearsToPrecision(ctx, deadlineCtx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 	var last *result.Set
-	late := false
-	options.More = func(done *result.Set) int {
-		last, late = done, limited.Err() != nil
-		if late || done.RelativeError(spec.Precision.Metric) <= spec.Precision.RelativeError {
+	timedOut := false
+	options.NextReplicationCount = func(done *result.Set) int {
+		last, timedOut = done, deadlineCtx.Err() != nil
+		if timedOut || done.RelativeError(spec.Precision.Metric) <= spec.Precision.RelativeError {
 			return done.Replications
 		}
 		return 2 * done.Replications
 	}
 	set, err := simulate(ctx, spec, options)
 	if set == nil {
-		set = last // an interrupt ends the next one
+		set = last // a later pass was interrupted, so use the previous one
 	}
 	if set != nil {
-		set.Partial = err != nil || late && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError
+		set.Partial = err != nil || timedOut && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError
 	}
 	return set, err
 }

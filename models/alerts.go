@@ -20,7 +20,7 @@ func (simulate Simulator) WithAlerts(load AlertLoader) Simulator {
 	return func(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
 		if len(spec.Alerts) > 0 {
 			var err error
-			if options.Alerts, err = load(spec, options.Plane); err != nil {
+			if options.EvaluateAlerts, err = load(spec, options.Plane); err != nil {
 				return nil, err
 			}
 		}

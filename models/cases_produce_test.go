@@ -7,16 +7,16 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// TestRecordsAboveTheBrokersLimit: none of the records is acknowledged (measured: 0 of
-// 20); their producer gives up each of them, and the readers get none.
-func TestRecordsAboveTheBrokersLimit(t *testing.T) {
+// TestOversizedRecordsAreRejected checks that no record above the broker's size limit is
+// acknowledged (measured: 0 of 20). The producer fails each record, and the consumers receive none.
+func TestOversizedRecordsAreRejected(t *testing.T) {
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), caseOf(t, "records-above-the-brokers-limit"), models.Options{})
+	set, err := models.Simulate(t.Context(), loadCase(t, "records-above-the-brokers-limit"), models.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	generated := valuesOf(t, set, "records.generated")
-	acked, delivered, expired := valuesOf(t, set, "records.acked"), valuesOf(t, set, "records.delivered"), valuesOf(t, set, "records.lost.expired")
+	generated := metricValues(t, set, "records.generated")
+	acked, delivered, expired := metricValues(t, set, "records.acked"), metricValues(t, set, "records.delivered"), metricValues(t, set, "records.lost.expired")
 	for i, n := range generated {
 		if n == 0 || acked[i] != 0 || delivered[i] != 0 || expired[i] != n {
 			t.Errorf("replication %d: of %v records %v were acknowledged, %v delivered, %v given up; want all given up", i+1, n, acked[i], delivered[i], expired[i])
@@ -24,15 +24,15 @@ func TestRecordsAboveTheBrokersLimit(t *testing.T) {
 	}
 }
 
-// TestATopicTakesWhatItIsSetTo: with max.message.bytes as large as the client's requests
-// the same records arrive.
-func TestATopicTakesWhatItIsSetTo(t *testing.T) {
+// TestRaisingMaxMessageBytesAcceptsLargeRecords checks that oversized records are delivered once
+// the topic's max.message.bytes matches the client's request size.
+func TestRaisingMaxMessageBytesAcceptsLargeRecords(t *testing.T) {
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), caseOf(t, "records-above-the-brokers-limit", "topics.t.config.max.message.bytes=4000000"), models.Options{})
+	set, err := models.Simulate(t.Context(), loadCase(t, "records-above-the-brokers-limit", "topics.t.config.max.message.bytes=4000000"), models.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	generated, delivered := valuesOf(t, set, "records.generated"), valuesOf(t, set, "records.delivered")
+	generated, delivered := metricValues(t, set, "records.generated"), metricValues(t, set, "records.delivered")
 	for i, n := range generated {
 		if n == 0 || delivered[i] != n {
 			t.Errorf("replication %d: %v of %v records were delivered", i+1, delivered[i], n)
@@ -40,26 +40,28 @@ func TestATopicTakesWhatItIsSetTo(t *testing.T) {
 	}
 }
 
-// TestTransactionLeftOpen: its producer dies after a minute, and transaction.timeout.ms is
-// longer than the run: the oldest record that a reader of what is committed waits for is
-// as old at the end as the crash, whoever wrote it.
-func TestTransactionLeftOpen(t *testing.T) {
-	effort.Slow(t)
+// TestOpenTransactionBlocksReadCommittedConsumers crashes a producer after a minute, with a
+// transaction.timeout.ms longer than the run. At the end, the oldest record that a read_committed
+// consumer waits for dates from the crash, whichever producer wrote it.
+func TestOpenTransactionBlocksReadCommittedConsumers(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), caseOf(t, "transaction-left-open", "replications=2"), models.Options{})
+	set, err := models.Simulate(t.Context(), loadCase(t, "transaction-left-open", "replications=2"), models.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	waits, left := valuesOf(t, set, "lag.time"), valuesOf(t, set, "records.in_flight_at_end{producer=other}")
+	waits, pending := metricValues(t, set, "lag.time"), metricValues(t, set, "records.in_flight_at_end{producer=other}")
 	for i := range waits {
-		// 4 minutes of load and 1 of drain follow the crash; a transaction lasts 100 ms.
+		// The crash is followed by 4 minutes of load and 1 minute of drain; a transaction lasts 100
+		// ms.
 		if waits[i] < 299 || waits[i] > 301 {
 			t.Errorf("replication %d: the readers are %v s behind at the end, want 300", i+1, waits[i])
 		}
-		// 100 records/s for 4 minutes into 3 partitions, of which the transaction had
-		// touched one or more; a sixth is far below a third.
-		if left[i] < 24000/6 {
-			t.Errorf("replication %d: %v records of the other producer wait", i+1, left[i])
+		// The other producer writes 100 records/s for 4 minutes to 3 partitions, and the
+		// transaction blocks at least one of them. A sixth of the records is safely below the
+		// expected third.
+		if pending[i] < 24000/6 {
+			t.Errorf("replication %d: %v records of the other producer wait", i+1, pending[i])
 		}
 	}
 }

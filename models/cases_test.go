@@ -10,11 +10,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// The cases are scenarios whose right outcome was measured on Kafka 4.3.1, or follows
-// from its source: testdata/cases has the files, the tests beside this one the outcomes.
+// The scenarios in testdata/cases have outcomes that were measured on Kafka 4.3.1 or follow from
+// its source. The cases_*_test.go files check those outcomes.
 
-// caseOf parses a case, with overrides as of --set. With -short it is run twice.
-func caseOf(t *testing.T, name string, sets ...string) *scenario.Spec {
+// loadCase parses a scenario of testdata/cases, with overrides as in --set. With -short, the
+// scenario has two replications.
+func loadCase(t *testing.T, name string, overrides ...string) *scenario.Spec {
 	t.Helper()
 	path := filepath.Join("testdata", "cases", name+".yaml")
 	source, err := os.ReadFile(path)
@@ -22,13 +23,14 @@ func caseOf(t *testing.T, name string, sets ...string) *scenario.Spec {
 		t.Fatal(err)
 	}
 	if testing.Short() {
-		sets = append(slices.Clone(sets), "replications=2")
+		overrides = append(slices.Clone(overrides), "replications=2")
 	}
-	return parsed(t, path, source, sets...)
+	return mustParse(t, path, source, overrides...)
 }
 
-// valuesOf are a metric's values, one a replication; of a distribution the largest ones.
-func valuesOf(t *testing.T, set *result.Set, name string) []float64 {
+// metricValues returns the value of a metric in each replication, or its maximum if it is a
+// distribution.
+func metricValues(t *testing.T, set *result.Set, name string) []float64 {
 	t.Helper()
 	m, ok := set.Metric(name)
 	if !ok {

@@ -7,20 +7,20 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// TestALostZoneLeavesAQuorum: in whichever order the file lists its brokers, two of three
-// controllers are left, and writes stand still until the lost brokers are fenced and no longer.
-// That takes 7 s at least, and 13.5 s where the active controller is lost with them (kafka.md
-// A.8); then a request may still have its whole request.timeout.ms of 5 s before it, and its
-// client a second to find the new leader. Without a quorum it would be the 40 s of the loss.
-func TestALostZoneLeavesAQuorum(t *testing.T) {
-	effort.Slow(t)
+// TestControllerQuorumSurvivesZoneLoss checks that two of three controllers survive, in whichever
+// order the brokers are listed, so writes stall only until the lost brokers are fenced. Fencing
+// takes at least 7 s, and 13.5 s if the active controller is lost too (kafka.md A.8). A request may
+// then need its full request.timeout.ms of 5 s, and the client a second to find the new leader.
+// Without a quorum, the stall would last the whole 40 s outage.
+func TestControllerQuorumSurvivesZoneLoss(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, name := range []string{"zones-listed-by-zone", "zones-listed-in-turn"} {
-		set, err := models.Simulate(t.Context(), caseOf(t, name, "replications=6"), models.Options{})
+		set, err := models.Simulate(t.Context(), loadCase(t, name, "replications=6"), models.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, stall := range valuesOf(t, set, "produce.stall") {
+		for i, stall := range metricValues(t, set, "produce.stall") {
 			if stall < 7 || stall > 13.5+5+1 {
 				t.Errorf("%s, replication %d: writes stood still for %.1f s, want 7 to 19.5 s", name, i+1, stall)
 			}
@@ -31,34 +31,36 @@ func TestALostZoneLeavesAQuorum(t *testing.T) {
 	}
 }
 
-// TestALostQuorumStopsAllWrites: the broker that is left leads half of the partitions, and acks=all
-// waits there for the other one, which nobody takes out of the ISR. So what has come 2 minutes before
-// the zone is back expires, also what went to these partitions as the others had no leader.
-func TestALostQuorumStopsAllWrites(t *testing.T) {
-	effort.Slow(t)
+// TestLostQuorumStopsAllWrites leaves one broker, which leads half of the partitions. With acks=all
+// it waits for the lost broker, because no controller can shrink the ISR. All records produced more
+// than 2 minutes before the zone returns therefore expire, including those sent to these partitions
+// because the others had no leader.
+func TestLostQuorumStopsAllWrites(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	for _, plane := range []string{"batch", "flow"} {
-		set, err := models.Simulate(t.Context(), caseOf(t, "quorum-lost-with-a-zone"), models.Options{Plane: plane})
+	for _, model := range []string{"batch", "flow"} {
+		set, err := models.Simulate(t.Context(), loadCase(t, "quorum-lost-with-a-zone"), models.Options{Plane: model})
 		if err != nil {
 			t.Fatal(err)
 		}
 		const want = 50 * (6 - 2) * 60
-		for i, expired := range valuesOf(t, set, "records.lost.expired") {
-			if expired < 0.9*want || expired > 1.1*want { // the brokers take up to 20 s to be back
-				t.Errorf("%s, replication %d: %v records expired, want %v", plane, i+1, expired, want)
+		for i, expired := range metricValues(t, set, "records.lost.expired") {
+			if expired < 0.9*want || expired > 1.1*want { // the brokers take up to 20 s to restart
+				t.Errorf("%s, replication %d: %v records expired, want %v", model, i+1, expired, want)
 			}
 		}
 	}
 }
 
-// TestAZoneLostSoonLosesWhatWasWritten: all copies are lost with what the last half minute has brought, and the scenario
-// has run for ten seconds: 200 records in each of them, within a tenth for those that come at random.
-func TestAZoneLostSoonLosesWhatWasWritten(t *testing.T) {
+// TestEarlyZoneLossLosesAllWrittenRecords loses all replicas, along with the unflushed records of
+// the last half minute, only ten seconds into the scenario. It expects 200 records for each of
+// those seconds, within 10 % for random arrivals.
+func TestEarlyZoneLossLosesAllWrittenRecords(t *testing.T) {
 	t.Parallel()
-	for _, plane := range []string{"batch", "flow"} {
-		for i, lost := range valuesOf(t, simulateOn(t, caseOf(t, "zone-lost-soon"), plane, nil), "records.lost.acked") {
+	for _, model := range []string{"batch", "flow"} {
+		for i, lost := range metricValues(t, simulateWithModel(t, loadCase(t, "zone-lost-soon"), model, nil), "records.lost.acked") {
 			if lost < 1800 || lost > 2200 {
-				t.Errorf("%s, run %d: %v records are lost, want about 2000", plane, i+1, lost)
+				t.Errorf("%s, run %d: %v records are lost, want about 2000", model, i+1, lost)
 			}
 		}
 	}

@@ -8,20 +8,21 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 )
 
-// regressionMean is the mean of a metric in a regression scenario with overrides.
-func regressionMean(t *testing.T, name, metric string, sets ...string) float64 {
+// regressionMean runs a regression scenario with overrides and returns the mean of a metric.
+func regressionMean(t *testing.T, name, metric string, overrides ...string) float64 {
 	t.Helper()
-	_, set := runRegression(t, name, sets...)
-	return stat.Mean(valuesOf(t, set, metric), nil)
+	_, set := runRegression(t, name, overrides...)
+	return stat.Mean(metricValues(t, set, metric), nil)
 }
 
-// TestReplacementAgreesWithDiskLoss allows 1 %: a crash is noticed 9 s later than an orderly stop.
+// TestReplacementAgreesWithDiskLoss allows a difference of 1 %, because a crash is detected 9 s
+// later than a controlled shutdown.
 func TestReplacementAgreesWithDiskLoss(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const name, metric = "replacement-above-half-load", "under_replicated.time"
 	replaced, lost := regressionMean(t, name, metric), regressionMean(t, name, metric, "faults.0.kind=disk_loss")
@@ -30,10 +31,11 @@ func TestReplacementAgreesWithDiskLoss(t *testing.T) {
 	}
 }
 
-// TestOpenUnderReplicationCountsUntilTheEnd covers each way in which a broker can stay out of the ISR.
-// The 12 partitions may lack 15 s each, until the fault is noticed.
+// TestOpenUnderReplicationCountsUntilTheEnd covers each way in which a broker can stay out of the
+// ISR. Each of the 12 partitions may count up to 15 s less, which is the time until the fault is
+// detected.
 func TestOpenUnderReplicationCountsUntilTheEnd(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const want = 12 * 6 * 3600
 	for _, fault := range []string{
@@ -47,22 +49,23 @@ func TestOpenUnderReplicationCountsUntilTheEnd(t *testing.T) {
 	}
 }
 
-func TestUnfinishedWorkPassesNoObjective(t *testing.T) {
-	effort.Slow(t)
+func TestUnfinishedReassignmentPassesNoObjective(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, set := runRegression(t, "unfinished-replacement", "objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
 	for i, want := range []result.Verdict{result.Fail, result.NoData} {
-		if got := objectives.Judge(set, spec)[i]; got.Verdict != want {
+		if got := objectives.Evaluate(set, spec)[i]; got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", got.Expression, got.Verdict, got.Words, want)
 		}
 	}
 }
 
-// TestOpenIntervalsInBothModels loses the only replica of a topic and the only consumer of another for the last 40 s of load.
+// TestOpenIntervalsInBothModels stops the only replica of one topic and the only consumer of
+// another for the last 40 s of load.
 func TestOpenIntervalsInBothModels(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
-	spec := parsed(t, "open", []byte(`scenario: open
+	spec := mustParse(t, "open", []byte(`scenario: open
 duration: 60 s
 drain: 5 s
 replications: 1
@@ -72,11 +75,11 @@ producers: [{name: p, topic: a, rate: 20/s, record_size: 100 B}, {name: q, topic
 consumers: [{group: g, topics: [b], members: 1, processing: {time: 1 ms}}]
 faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consumer_stop, target: members of g}]
 `))
-	var stock models.Stock
+	var cache models.Cache
 	for _, model := range []string{"batch", "flow"} {
-		set := simulateOn(t, spec, model, &stock)
+		set := simulateWithModel(t, spec, model, &cache)
 		for _, name := range []string{"leaderless.time", "produce.stall", "rebalance.pause"} {
-			if got := valuesOf(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // with or without the drain
+			if got := metricValues(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // the drain may or may not be included
 				t.Errorf("%s: %s is %v s, want 40 to 45 s", model, name, got)
 			}
 		}
@@ -88,16 +91,17 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 	}
 }
 
-// TestLogRecoveryInTheFlowModel compares the time that each of 100 partitions is under-replicated with
-// the downtime plus the recovery. 15 s are allowed for noticing the fault, starting and catching up.
+// TestLogRecoveryInTheFlowModel compares the time for which each of 100 partitions is
+// under-replicated with the downtime plus the log recovery. It allows 15 s for detecting the fault,
+// starting and catching up.
 func TestLogRecoveryInTheFlowModel(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
-	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // MB over MB/s
+	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // seconds: MB divided by MB/s
 	for _, c := range []struct {
-		name string
-		want float64
-		sets []string
+		name      string
+		want      float64
+		overrides []string
 	}{
 		{"an orderly stop needs none", 60, []string{"faults.0.kind=broker_stop"}},
 		{"a lost machine has no page cache", 60 + cold, []string{"faults.0.kind=machine_loss"}},
@@ -109,19 +113,20 @@ func TestLogRecoveryInTheFlowModel(t *testing.T) {
 			"faults=[{at: 24 h, kind: broker_crash, target: broker 1, duration: 1 min}, {at: 1445 min, kind: broker_stop, target: broker 1, duration: 1 min}]",
 		}},
 	} {
-		if got := regressionMean(t, "log-recovery-of-full-segments", "under_replicated.time", c.sets...) / 100; math.Abs(got-c.want) > 15 {
+		if got := regressionMean(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100; math.Abs(got-c.want) > 15 {
 			t.Errorf("%s: each partition is under-replicated for %.0f s, want %.0f s", c.name, got, c.want)
 		}
 	}
 }
 
-// TestYearsWaitForLongRecoveries has crashes whose log recovery takes longer than the two hours that follow an
-// incident at first. Each of 100 partitions has half a segment of 1 GiB on average, which two threads check at 4 MB/s.
-// 20 % are allowed for 40 runs of 12 crashes each (4 standard errors), and for catching up.
-func TestYearsWaitForLongRecoveries(t *testing.T) {
-	effort.Slow(t)
+// TestYearlyModelWaitsForLongRecoveries uses crashes whose log recovery exceeds the two hours that
+// are initially simulated after an incident. Each of 100 partitions has half a 1 GiB segment on
+// average, which two threads check at 4 MB/s. The 20 % tolerance covers four standard errors of 40
+// runs with 12 crashes each, and the catch-up time.
+func TestYearlyModelWaitsForLongRecoveries(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	spec := parsed(t, "year", []byte(`scenario: year
+	spec := mustParse(t, "year", []byte(`scenario: year
 duration: 8760 h
 replications: 40
 cluster: {brokers: 3, hardware: {profile: m7g.xlarge, recovery_rate: 2 MB/s}}
@@ -130,15 +135,16 @@ producers: [{name: app, topic: events, rate: 1 MB/s, record_size: 1 KB}]
 faults: [{process: exponential, mtbf: 2190 h, each: broker, kind: broker_crash, duration: 1 min}]
 `))
 	const want = 12 * 100 * (100 * (1 << 29) / 4e6)
-	if got := stat.Mean(valuesOf(t, simulateOn(t, spec, "years", new(models.Stock)), "under_replicated.time"), nil); !(math.Abs(got/want-1) < 0.2) {
+	if got := stat.Mean(metricValues(t, simulateWithModel(t, spec, "years", new(models.Cache)), "under_replicated.time"), nil); !(math.Abs(got/want-1) < 0.2) {
 		t.Errorf("under_replicated.time is %.3g s a year, want %.3g s", got, want)
 	}
 }
 
-// TestCatchUpAgreesWithTheBatchModel allows 15 % for under-replication, because the flow model gives
-// all partitions even shares of a fetch, and a factor of 2 for the p99 of a queue that is overloaded.
+// TestCatchUpAgreesWithTheBatchModel allows 15 % for under-replication, because the flow model
+// gives all partitions equal shares of a fetch, and a factor of 2 for the p99 of an overloaded
+// queue.
 func TestCatchUpAgreesWithTheBatchModel(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: catch-up
 duration: 300 s
@@ -150,35 +156,35 @@ producers: [{name: logs, topic: bulk, rate: 10 MB/s, record_size: 200 KB}, {name
 consumers: [{group: g, topics: [jobs], members: 1, processing: {time: 1 ms}}]
 faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 `
-	var stock models.Stock
-	for _, sets := range [][]string{
+	var cache models.Cache
+	for _, overrides := range [][]string{
 		{"faults.0.kind=replace_broker"},
 		{"faults=[{at: 30 s, kind: broker_stop, target: broker 1, duration: 140 s}]"},
 		{"cluster.hardware={profile: i3en.2xlarge, network: 25 MB/s}", "producers.logs.rate=8 MB/s"},
 		{"faults.0.kind=disk_loss"},
 		{"cluster.config.num.replica.fetchers=4"},
-	}[:effort.Choose(1, 2, 5)] {
-		spec := parsed(t, "catch-up", []byte(text), sets...)
-		batch, flow := simulateOn(t, spec, "batch", &stock), simulateOn(t, spec, "flow", &stock)
+	}[:effort.ByTestMode(1, 2, 5)] {
+		spec := mustParse(t, "catch-up", []byte(text), overrides...)
+		batch, flow := simulateWithModel(t, spec, "batch", &cache), simulateWithModel(t, spec, "flow", &cache)
 		for _, name := range []string{"under_replicated.time{topic=bulk}", "under_replicated.time{topic=jobs}"} {
-			if want, got := valuesOf(t, batch, name)[0], valuesOf(t, flow, name)[0]; !(math.Abs(got/want-1) < 0.15) {
-				t.Errorf("%s: %s is %.0f s in the flow model and %.0f s in the batch model", sets, name, got, want)
+			if want, got := metricValues(t, batch, name)[0], metricValues(t, flow, name)[0]; !(math.Abs(got/want-1) < 0.15) {
+				t.Errorf("%s: %s is %.0f s in the flow model and %.0f s in the batch model", overrides, name, got, want)
 			}
 		}
 		for _, name := range []string{"produce.latency{producer=intake}", "delivery.latency"} {
 			a, _ := batch.Metric(name)
 			b, _ := flow.Metric(name)
 			if want, got := a.Column("p99")[0], b.Column("p99")[0]; !(got > want/2 && got < 2*want) {
-				t.Errorf("%s: the p99 of %s is %.3f s in the flow model and %.3f s in the batch model", sets, name, got, want)
+				t.Errorf("%s: the p99 of %s is %.3f s in the flow model and %.3f s in the batch model", overrides, name, got, want)
 			}
 		}
 	}
 }
 
-// TestPartitionerAvoidsPartitionBelowMinISR expects that only the records of the first seconds expire: 200 a
-// second until the brokers are fenced after 9 s. The batch model loses about 1,600.
+// TestPartitionerAvoidsPartitionBelowMinISR expects only the records of the first seconds to
+// expire: 200 per second until the brokers are fenced after 9 s. The batch model loses about 1,600.
 func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	got := regressionMean(t, "buffer-drains-during-a-long-outage", "records.lost.expired",
 		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")

@@ -12,18 +12,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A control simulates a replication without the scenario's faults, with the same model and seed, and
-// returns its scrapes. It is safe for concurrent use.
-type control func(ctx context.Context, number int) (*scrape.Run, error)
+// A controlRunner simulates a replication without the scenario's faults, with the same model and
+// seed, and returns its scrapes. It is safe for concurrent use.
+type controlRunner func(ctx context.Context, number int) (*scrape.Run, error)
 
-// newControl prepares nothing until the first control run is needed.
-func newControl(spec *scenario.Spec, model string, options Options) control {
-	options.Prices = nil // only the scenario's own incidents are reported as progress
+// newControlRunner returns a controlRunner that prepares its model lazily, on the first call.
+func newControlRunner(spec *scenario.Spec, model string, options Options) controlRunner {
+	options.SamplingProgress = nil // only the scenario's own incidents are reported as progress
 	prepare := sync.OnceValues(func() (func() runner, error) {
 		faultless := withoutFaults(spec)
 		if model == "flow" {
-			market, day := newMarket(faultless, options), flow.New(faultless)
-			return func() runner { return day.NewRunner(market) }, nil
+			sampler, flowModel := newSampler(faultless, options), flow.New(faultless)
+			return func() runner { return flowModel.NewRunner(sampler) }, nil
 		}
 		p, err := batch.New(faultless)
 		return func() runner { return p.NewRunner() }, err
@@ -41,14 +41,14 @@ func newControl(spec *scenario.Spec, model string, options Options) control {
 	}
 }
 
-// withoutFaults returns a scenario without its planned and random faults, and without the brokers
-// that a fault adds.
+// withoutFaults returns a copy of spec without its planned and random faults, and without the
+// brokers that a fault adds.
 func withoutFaults(spec *scenario.Spec) *scenario.Spec {
 	faultless := *spec
 	faultless.Faults, faultless.Clusters = nil, slices.Clone(spec.Clusters)
 	for i := range faultless.Clusters {
 		c := &faultless.Clusters[i]
-		c.Brokers, c.Added = c.Founders(), 0
+		c.Brokers, c.Added = c.InitialBrokers(), 0
 	}
 	return &faultless
 }

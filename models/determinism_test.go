@@ -15,8 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// written is the JSON of a run of a scenario.
-func written(t *testing.T, spec *scenario.Spec, workers int) string {
+// resultJSON simulates a scenario and returns its result as JSON.
+func resultJSON(t *testing.T, spec *scenario.Spec, workers int) string {
 	t.Helper()
 	var text bytes.Buffer
 	if err := simulate(t, spec, workers).WriteJSON(&text); err != nil {
@@ -25,30 +25,29 @@ func written(t *testing.T, spec *scenario.Spec, workers int) string {
 	return text.String()
 }
 
-// TestSameBytes: the same specification and seed give the same result, to the
-// byte, however the replications are spread over cores and however often: of the same
-// parse, and of another.
-func TestSameBytes(t *testing.T) {
+// TestResultsAreByteForByteReproducible checks that the same scenario and seed give identical JSON
+// for any number of workers and cores, whether the Spec is reused or parsed again.
+func TestResultsAreByteForByteReproducible(t *testing.T) {
 	names := []string{"unclean-election-elr-off", "leader-crash-acks-1", "consumer-crash-cooperative"}
-	for _, name := range names[:effort.Choose(1, 2, 3)] {
-		sets := []string{"replications=3", "drain=20 s"}
-		spec := embedded(t, name, sets...)
-		want := written(t, spec, 1)
-		for cores, again := range []*scenario.Spec{spec, embedded(t, name, sets...)} {
+	for _, name := range names[:effort.ByTestMode(1, 2, 3)] {
+		overrides := []string{"replications=3", "drain=20 s"}
+		spec := loadEmbedded(t, name, overrides...)
+		want := resultJSON(t, spec, 1)
+		for cores, again := range []*scenario.Spec{spec, loadEmbedded(t, name, overrides...)} {
 			before := runtime.GOMAXPROCS(cores + 1)
-			got := written(t, again, 2)
+			got := resultJSON(t, again, 2)
 			runtime.GOMAXPROCS(before)
 			if got != want {
 				t.Errorf("%s: two workers on %d cores give another result: %s", name, cores+1, firstDifference(want, got))
 			}
 		}
-		if other := written(t, embedded(t, name, append(sets, "seed=2")...), 2); other == want {
+		if other := resultJSON(t, loadEmbedded(t, name, append(overrides, "seed=2")...), 2); other == want {
 			t.Errorf("%s: another seed gives the same result", name)
 		}
 	}
 }
 
-// firstDifference shows where two texts part.
+// firstDifference returns the text around the first byte at which a and b differ.
 func firstDifference(a, b string) string {
 	at := 0
 	for at < len(a) && at < len(b) && a[at] == b[at] {
@@ -58,30 +57,30 @@ func firstDifference(a, b string) string {
 	return window(a) + "\nagainst " + window(b)
 }
 
-// TestIdleTopic: a topic without load leaves the others alone, however many partitions it has
-// and wherever the file names it. Their records come at the same times, and no number of
-// theirs moves by more than 1 %, as far as the differences between equal runs tell. It may
-// move a little: brokers take an idle partition with the others when their leaders change. Of
-// some 200 numbers one in 50 tests would be refused by chance at 99.99 %.
-func TestIdleTopic(t *testing.T) {
-	effort.Slow(t)
-	for i, name := range []string{"leader-crash-acks-1", "restart-every-broker"}[:effort.Choose(1, 1, 2)] {
+// TestIdleTopicDoesNotAffectOtherTopics adds a topic without load, at different positions and with
+// different partition counts. The other topics must generate the same records, and none of their
+// metrics may change significantly by more than 1 %. Small changes are expected, because brokers
+// handle idle partitions along with the others when leaders change. With about 200 values at 99.99
+// % confidence, one test run in 50 could fail by chance.
+func TestIdleTopicDoesNotAffectOtherTopics(t *testing.T) {
+	effort.SkipIfShort(t)
+	for i, name := range []string{"leader-crash-acks-1", "restart-every-broker"}[:effort.ByTestMode(1, 1, 2)] {
 		e, _ := scenarios.ByName(name)
 		text := string(e.Source)
 		where, partitions := [][2]string{{"topics:\n", "topics:\n%s"}, {"\nproducers:\n", "%s\nproducers:\n"}}[i], []int{3, 12}[i]
 		idle := fmt.Sprintf("  - {name: idle, partitions: %d, replication_factor: 3}\n", partitions)
 		text = strings.Replace(text, where[0], fmt.Sprintf(where[1], idle), 1)
 		const runs = "replications=12"
-		without, with := simulate(t, embedded(t, name, runs), 2), simulate(t, parsed(t, name, []byte(text), runs), 2)
-		if n := compareLabelled(t, name, with, without); n < 30 {
+		without, with := simulate(t, loadEmbedded(t, name, runs), 2), simulate(t, mustParse(t, name, []byte(text), runs), 2)
+		if n := compareLabelledMetrics(t, name, with, without); n < 30 {
 			t.Errorf("%s: %d metrics with a topic's, producer's or group's label to compare, want 30 and more", name, n)
 		}
 	}
 }
 
-// compareLabelled compares every metric of one topic, producer or group that both have, run by
-// run, and returns how many there were.
-func compareLabelled(t *testing.T, name string, with, without *result.Set) int {
+// compareLabelledMetrics compares, run by run, every metric that has a topic, producer or group
+// label, and returns how many it compared.
+func compareLabelledMetrics(t *testing.T, name string, with, without *result.Set) int {
 	t.Helper()
 	n := 0
 	for i := range without.Metrics {
@@ -96,15 +95,15 @@ func compareLabelled(t *testing.T, name string, with, without *result.Set) int {
 		}
 		n++
 		for _, c := range m.Samples {
-			was, is := 0.0, other.Column(c.Name)
+			sumWithout, valuesWith := 0.0, other.Column(c.Name)
 			var differences []float64
 			for r, v := range c.Values {
-				if d := is[r] - v; !math.IsNaN(d) {
-					was += v
+				if d := valuesWith[r] - v; !math.IsNaN(d) {
+					sumWithout += v
 					differences = append(differences, d)
 				}
 			}
-			allowed := 0.01 * was / float64(max(1, len(differences)))
+			allowed := 0.01 * sumWithout / float64(max(1, len(differences)))
 			if strings.HasPrefix(m.Name, "records.generated") {
 				allowed = 0
 			}

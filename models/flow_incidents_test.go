@@ -9,10 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// TestFlowModelMatchesBatchModelInIncidents holds differences that the generated comparison has
-// found. An approximation that the result reports does not excuse them.
+// TestFlowModelMatchesBatchModelInIncidents covers differences that the generated comparison once
+// found. They fail the test even if the result reports them as an approximation.
 func TestFlowModelMatchesBatchModelInIncidents(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	const text = `scenario: incident
 duration: 50 s
 cluster: {brokers: 9, racks: 3}
@@ -52,9 +52,10 @@ faults: [{at: 10 s, kind: broker_pause, target: leader of t-0, duration: 12 s}]
 				if err != nil {
 					t.Fatal(err)
 				}
-				means = append(means, stat.Mean(valuesOfDay(set, c.metric), nil))
+				means = append(means, stat.Mean(valuesPerRun(set, c.metric), nil))
 			}
-			// 25 % and one unit are the tolerances of the generated comparison, which a few runs meet here.
+			// The tolerance of 25 % plus one unit is that of the generated comparison; these cases
+			// meet it with only a few runs.
 			batch, flow := means[0], means[1]
 			if t.Logf("%s: batch %.4g, flow %.4g", c.metric, batch, flow); !(math.Abs(flow-batch) <= 0.25*batch+1) {
 				t.Errorf("%s is %.4g in the flow model and %.4g in the batch model", c.metric, flow, batch)

@@ -23,9 +23,9 @@ import (
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := sharedFaultKinds()
 	features := slices.Concat(clusterFeatures(), producerFeatures(), consumerFeatures())
-	// The usual sample has every kind of fault and every feature at least once.
-	for seed := range effort.Choose(1, max(len(kinds), len(features)), 160) {
-		// The offset pairs a feature with another kind of fault in each round.
+	// The default effort level covers every kind of fault and every feature at least once.
+	for seed := range effort.ByTestMode(1, max(len(kinds), len(features)), 160) {
+		// The offset pairs each feature with a different kind of fault in each round.
 		kind, feature := kinds[seed%len(kinds)], features[(seed+seed/len(features))%len(features)]
 		t.Run(fmt.Sprint(seed, "-", kind, "-", feature.name), func(t *testing.T) {
 			d := newScenarioDraft("comparison", seed)
@@ -38,11 +38,11 @@ func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 
 func TestGeneratorCoversTheFaultsOfTheFlowModel(t *testing.T) {
 	generated := sharedFaultKinds()
-	for _, kind := range scenario.Kinds() {
+	for _, kind := range scenario.AllFaultKinds() {
 		fault := scenario.Fault{Kind: kind}
-		lacking, _ := flow.Lacks(&scenario.Spec{Faults: []scenario.Fault{fault}})
+		unsupported, _ := flow.FindUnsupported(&scenario.Spec{Faults: []scenario.Fault{fault}})
 		// An evacuation needs two clusters, and the batch model simulates one.
-		if lacking == "" && kind != scenario.Evacuation && !slices.Contains(generated, kind) {
+		if unsupported == "" && kind != scenario.Evacuation && !slices.Contains(generated, kind) {
 			t.Errorf("the flow model accepts %s, but addSharedFault does not generate it", kind)
 		}
 	}
@@ -51,11 +51,11 @@ func TestGeneratorCoversTheFaultsOfTheFlowModel(t *testing.T) {
 // compareModels first looks for differences with a few runs. If it sees any, it repeats the
 // comparison with enough runs for a confidence interval.
 func compareModels(text string) (found []violation, err error) {
-	cache := new(Stock)
+	cache := new(Cache)
 	for _, stage := range []struct {
 		runs    int
 		differs func(batch, flow []float64, allowed float64) bool
-	}{{4, mayDiffer}, {20, surelyDiffers}} {
+	}{{4, mayDiffer}, {20, differsSignificantly}} {
 		c := modelComparison{differs: stage.differs}
 		if c.batch, err = (generatedRun{text: text, model: "batch", runs: stage.runs}).simulate(); err != nil {
 			return nil, err
@@ -81,16 +81,18 @@ func mayDiffer(batch, flow []float64, allowed float64) bool {
 	return math.Abs(stat.Mean(flow, nil)-stat.Mean(batch, nil)) > allowed+2*math.Sqrt(variance)
 }
 
-// surelyDiffers reports whether the whole 99.9 % interval of the difference is beyond what is allowed.
-func surelyDiffers(batch, flow []float64, allowed float64) bool {
-	// compareMeans takes a share of the batch model's mean, which may be 0 before this shift.
+// differsSignificantly reports whether the whole 99.9 % interval of the difference lies beyond
+// allowed.
+func differsSignificantly(batch, flow []float64, allowed float64) bool {
+	// compareMeans takes a tolerance relative to the batch model's mean, so shift both samples to
+	// keep that mean from being 0.
 	shift := func(values []float64) (shifted []float64) {
 		for _, v := range values {
 			shifted = append(shifted, v+allowed)
 		}
 		return shifted
 	}
-	return compareMeans(shift(batch), shift(flow), allowed/(stat.Mean(batch, nil)+allowed)).apart
+	return compareMeans(shift(batch), shift(flow), allowed/(stat.Mean(batch, nil)+allowed)).exceedsTolerance
 }
 
 // A reportedApproximation is an entry of "approximations" in the JSON result.
@@ -137,7 +139,7 @@ func (c *modelComparison) violations() (found []violation, err error) {
 // the tolerance or is reported as an approximation.
 func (c *modelComparison) compare(batch, flow *result.Metric, statistic string) string {
 	name := withoutLabels(batch.Name)
-	a, b := result.Observed(batch.Column(statistic)), result.Observed(flow.Column(statistic))
+	a, b := result.DropNaN(batch.Column(statistic)), result.DropNaN(flow.Column(statistic))
 	limit, ok := toleranceOf(batch, statistic, c.batch)
 	if !ok {
 		return "has no tolerance; add one to toleranceOf"
@@ -157,7 +159,7 @@ func (c *modelComparison) compare(batch, flow *result.Metric, statistic string) 
 		bias = "high"
 	}
 	if len(a) < c.batch.Replications/2 || len(b) < c.flow.Replications/2 || !c.differs(a, b, allowed) ||
-		isNearInRank(batch, statistic, got, allowed) || c.isReported(name, statistic, bias) {
+		isBetweenNeighbouringPercentiles(batch, statistic, got, allowed) || c.isReported(name, statistic, bias) {
 		return ""
 	}
 	return fmt.Sprintf("is too %s: %.4g in the flow model, %.4g in the batch model", bias, got, want)
@@ -171,10 +173,11 @@ func (c *modelComparison) isReported(name, statistic, bias string) bool {
 	})
 }
 
-// isNearInRank reports whether the flow model's percentile lies between the neighbouring percentiles
-// of the batch model. A percentile jumps from milliseconds to seconds when the share of records that an
-// incident delays passes 1 % or 50 %, so its value alone cannot be compared.
-func isNearInRank(batch *result.Metric, statistic string, value, allowed float64) bool {
+// isBetweenNeighbouringPercentiles reports whether the flow model's percentile lies between the
+// neighbouring percentiles of the batch model. A percentile jumps from milliseconds to seconds when
+// the share of records that an incident delays passes 1 % or 50 %, so its value alone cannot be
+// compared.
+func isBetweenNeighbouringPercentiles(batch *result.Metric, statistic string, value, allowed float64) bool {
 	ranks, ok := map[string][2]float64{"p50": {0.25, 0.75}, "p99": {0.95, 0.999}}[statistic]
 	if !ok {
 		return false
@@ -188,22 +191,23 @@ func isNearInRank(batch *result.Metric, statistic string, value, allowed float64
 // A tolerance allows a difference of relative times the batch model's value, plus absolute.
 type tolerance struct{ relative, absolute float64 }
 
-// toleranceOf returns false for a metric whose unit is new. Keep docs/days.md in step with it.
+// toleranceOf returns the tolerance for one statistic of a metric, or false if the metric's unit
+// has none. Keep docs/days.md in sync with it.
 func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (tolerance, bool) {
 	name := withoutLabels(m.Name)
 	// The flow model times the steps of an incident to about a second, so counts of records can be
 	// off by a second of traffic.
-	second := valueOf(batch, "records.generated") / batch.About.Duration.Seconds()
+	recordsPerSecond := firstRunValue(batch, "records.generated") / batch.About.Duration.Seconds()
 	switch m.Unit {
 	case "records", "requests":
 		if slices.Contains([]string{"records.generated", "records.acked", "records.delivered", "requests.total", "requests.answered"}, name) {
-			return tolerance{0.03, second}, true
+			return tolerance{0.03, recordsPerSecond}, true
 		}
 		if strings.HasPrefix(name, "lag.") {
-			return tolerance{0.25, second}, true
+			return tolerance{0.25, recordsPerSecond}, true
 		}
-		// A small loss must not pass as none.
-		return tolerance{0.25, second / 5}, true
+		// The absolute tolerance is tight so that a small loss is not mistaken for no loss.
+		return tolerance{0.25, recordsPerSecond / 5}, true
 	case "s":
 		return timeTolerance(m, statistic), true
 	case "member-seconds", "node-seconds":
@@ -214,7 +218,7 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 	case "ratio":
 		return tolerance{0, 0.03}, true
 	case "nines":
-		return tolerance{0, 0.5}, true // a factor of 3 in losses that are a few records
+		return tolerance{0, 0.5}, true // half a nine is a factor of 3, for losses of a few records
 	case "", "members":
 		return tolerance{0.2, 1}, true // the last event of a run can fall on either side of its end
 	case "records/s":
@@ -226,11 +230,11 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 func timeTolerance(m *result.Metric, statistic string) tolerance {
 	switch {
 	case statistic == "p50":
-		return tolerance{0.25, 0.02} // a healthy latency, which depends on the moments of batches and polls
+		return tolerance{0.25, 0.02} // the median is a fault-free latency, which depends on batch and poll timing
 	case statistic == "mean":
-		return tolerance{0.25, 0.1} // a second more for a tenth of the records
+		return tolerance{0.25, 0.1} // allows an extra second for a tenth of the records
 	case m.Kind == result.Distribution, strings.HasPrefix(m.Name, "produce.stall"):
 		return tolerance{0.2, 1}
 	}
-	return tolerance{0.2, 3} // it ends with a heartbeat (2 s and 3 s by default), or is a sum over partitions
+	return tolerance{0.2, 3} // such times end on a heartbeat (2 s or 3 s by default) or are sums over partitions
 }

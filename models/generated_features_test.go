@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A draftFeature adds something that both the batch model and the flow model accept to a scenario.
+// A draftFeature adds a feature that both the batch model and the flow model support to a scenario.
 type draftFeature struct {
 	name string
 	add  func(d *scenarioDraft)
@@ -62,7 +62,7 @@ func producerFeatures() []draftFeature {
 			d.rateText = fmt.Sprintf("{shape: diurnal, peak: %d/s, peak_to_trough: 3, period: 90 s}", d.rate)
 		}},
 		{"producer-quota", func(d *scenarioDraft) {
-			d.top = append(d.top, fmt.Sprintf("users: [{name: tenant, config: {producer_byte_rate: %d}}]", d.rate*d.recordSize/d.brokers*2/3))
+			d.topLevel = append(d.topLevel, fmt.Sprintf("users: [{name: tenant, config: {producer_byte_rate: %d}}]", d.rate*d.recordSize/d.brokers*2/3))
 			d.producer = append(d.producer, "user: tenant")
 		}},
 	}
@@ -93,7 +93,7 @@ func consumerFeatures() []draftFeature {
 			d.group = append(d.group, "forward: copies")
 		}},
 		{"consumer-quota", func(d *scenarioDraft) {
-			d.top = append(d.top, fmt.Sprintf("users: [{name: tenant, config: {consumer_byte_rate: %d}}]", d.rate*d.recordSize/d.brokers*2/3))
+			d.topLevel = append(d.topLevel, fmt.Sprintf("users: [{name: tenant, config: {consumer_byte_rate: %d}}]", d.rate*d.recordSize/d.brokers*2/3))
 			d.group = append(d.group, "user: tenant")
 		}},
 	}
@@ -102,7 +102,7 @@ func consumerFeatures() []draftFeature {
 // addSharedFault adds a fault of a kind that both models accept, with whatever else the fault needs.
 // It returns false for any other kind.
 func addSharedFault(d *scenarioDraft, kind scenario.FaultKind) bool {
-	at, lasts := oneOf(d, 15, 20), oneOf(d, 6, 20, 40)
+	at, duration := oneOf(d, 15, 20), oneOf(d, 6, 20, 40)
 	add := func(format string, args ...any) {
 		d.addFault("at: %d s, kind: %s, %s", at, kind, fmt.Sprintf(format, args...))
 	}
@@ -110,19 +110,19 @@ func addSharedFault(d *scenarioDraft, kind scenario.FaultKind) bool {
 	throttle := fmt.Sprintf("throttle: %d KB/s", 3*d.rate*d.recordSize/1000)
 	switch kind { //nolint:exhaustive // TestGeneratorCoversTheFaultsOfTheFlowModel checks that none is missing
 	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss:
-		add("target: %s, duration: %d s", oneOf(d, "leader of events-0", "broker 2"), lasts)
+		add("target: %s, duration: %d s", oneOf(d, "leader of events-0", "broker 2"), duration)
 	case scenario.ReplaceBroker:
-		add("target: leader of events-0, duration: %d s", lasts)
+		add("target: leader of events-0, duration: %d s", duration)
 	case scenario.RackLoss:
 		d.cluster = append(d.cluster, "racks: [a, b, c]")
-		add("target: rack b, duration: %d s", lasts)
+		add("target: rack b, duration: %d s", duration)
 	case scenario.RollingRestart:
 		add("target: %s, duration: 2 s, pause: 8 s", oneOf(d, "each", "members of readers"))
 		d.duration = max(d.duration, at+20*d.brokers)
 	case scenario.ConsumerCrash, scenario.ConsumerPause, scenario.ConsumerStop:
-		add("target: member 1 of readers, duration: %d s", oneOf(d, lasts, 55))
+		add("target: member 1 of readers, duration: %d s", oneOf(d, duration, 55))
 	case scenario.SlowDownstream:
-		add("target: member 1 of readers, factor: %.0f, duration: %d s", 2/min(d.utilization, 1), lasts)
+		add("target: member 1 of readers, factor: %.0f, duration: %d s", 2/min(d.utilization, 1), duration)
 	case scenario.NodeLoss:
 		d.group = append(d.group, "nodes: {members: 1, start: 20 s}")
 		add("target: node of readers")
@@ -136,19 +136,19 @@ func addSharedFault(d *scenarioDraft, kind scenario.FaultKind) bool {
 		d.brokers = max(d.brokers, 4)
 		add("target: broker 4, %s", throttle)
 	case scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors:
-		d.top = append(d.top, "services: {api: {instances: 2, threads: 4, time: 20 ms}}", "requests: [{name: devices, to: api, rate: 100/s, timeout: 1 s}]")
+		d.topLevel = append(d.topLevel, "services: {api: {instances: 2, threads: 4, time: 20 ms}}", "requests: [{name: devices, to: api, rate: 100/s, timeout: 1 s}]")
 		detail := map[scenario.FaultKind]string{scenario.ServiceSlow: ", factor: 10", scenario.ServiceErrors: ", share: 30 %"}
-		add("target: instance 1 of api, duration: %d s%s", lasts, detail[kind])
+		add("target: instance 1 of api, duration: %d s%s", duration, detail[kind])
 	default:
 		return false
 	}
 	return true
 }
 
-// sharedFaultKinds are the kinds that addSharedFault can add.
+// sharedFaultKinds returns the kinds of faults that addSharedFault can add.
 func sharedFaultKinds() []scenario.FaultKind {
 	var kinds []scenario.FaultKind
-	for _, kind := range scenario.Kinds() {
+	for _, kind := range scenario.AllFaultKinds() {
 		if addSharedFault(newScenarioDraft("kinds", 0), kind) {
 			kinds = append(kinds, kind)
 		}

@@ -25,7 +25,7 @@ type property func(g generatedRun, spec *scenario.Spec) ([]violation, error)
 
 // searchProperty checks a property on count generated scenarios, in each of the models that accepts
 // the scenario.
-func searchProperty(t *testing.T, models []string, count int, generate func(seed int) *scenarioDraft, holds property) {
+func searchProperty(t *testing.T, models []string, count int, generate func(seed int) *scenarioDraft, check property) {
 	t.Helper()
 	for seed := range count {
 		text, accepted := generate(seed).text(), 0
@@ -34,18 +34,18 @@ func searchProperty(t *testing.T, models []string, count int, generate func(seed
 			t.Fatalf("%v\n%s", err, text)
 		}
 		for _, model := range models {
-			if _, err := ChoosePlane(spec, model); err != nil {
+			if _, err := ChooseModel(spec, model); err != nil {
 				continue
 			}
 			accepted++
 			t.Run(fmt.Sprint(model, "-", seed), func(t *testing.T) {
 				checkGenerated(t, text, func(text string) ([]violation, error) {
-					g := generatedRun{text: text, model: model, cache: new(Stock)}
+					g := generatedRun{text: text, model: model, cache: new(Cache)}
 					spec, err := g.parse()
 					if err != nil {
 						return nil, err
 					}
-					return holds(g, spec)
+					return check(g, spec)
 				})
 			})
 		}
@@ -66,10 +66,10 @@ func (g generatedRun) simulatePair(first, second []string) (a, b *result.Set, er
 	return a, b, err
 }
 
-// valueOf is the value of a metric in the first run, or its maximum if it is a distribution. It is
-// NaN if the run has none.
-func valueOf(set *result.Set, name string) float64 {
-	if values := valuesOfDay(set, name); len(values) > 0 {
+// firstRunValue returns the value of a metric in the first run, or its maximum if it is a
+// distribution. It returns NaN if the run has no value.
+func firstRunValue(set *result.Set, name string) float64 {
+	if values := valuesPerRun(set, name); len(values) > 0 {
 		return values[0]
 	}
 	return math.NaN()
@@ -84,8 +84,8 @@ func newViolation(name, format string, args ...any) violation {
 	return violation{withoutLabels(name), name + ": " + fmt.Sprintf(format, args...)}
 }
 
-// singleClientFaults are all the ways to aim a fault at one client. BROKERS stands for the list of
-// all brokers.
+// singleClientFaults returns all the ways to aim a fault at one client. BROKERS is a placeholder
+// for the list of all brokers.
 func singleClientFaults() []string {
 	var all []string
 	for _, client := range []string{"member 1 of readers", "producer app"} {
@@ -109,10 +109,11 @@ func singleClientFaults() []string {
 	)
 }
 
-// TestClientFaultLeavesOtherClientsAlone compares a scenario with and without a fault of one client.
-func TestClientFaultLeavesOtherClientsAlone(t *testing.T) {
+// TestClientFaultDoesNotAffectOtherClients compares a scenario with and without a fault of one
+// client.
+func TestClientFaultDoesNotAffectOtherClients(t *testing.T) {
 	faults := singleClientFaults()
-	searchProperty(t, bothModels(), effort.Choose(2, len(faults), 8*len(faults)), func(seed int) *scenarioDraft {
+	searchProperty(t, bothModels(), effort.ByTestMode(2, len(faults), 8*len(faults)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("client fault", seed)
 		d.duration = 60
 		addSecondTopic(d)
@@ -150,10 +151,10 @@ func otherClientsAreUnaffected(g generatedRun, spec *scenario.Spec) ([]violation
 		}
 		// Counts of records and rebalances are exact. Times and lag vary a little because the
 		// clients share brokers; the faults last at least 10 s and delay by at least 2 s.
-		want, got, allowed := valueOf(healthy, m.Name), valueOf(faulty, m.Name), 0.0
+		want, got, allowed := firstRunValue(healthy, m.Name), firstRunValue(faulty, m.Name), 0.0
 		switch {
 		case base == "consumers.time", base == "nodes.time":
-			continue // they include the drain, which lasts until the last group has caught up
+			continue // these metrics include the drain, which lasts until the last group catches up
 		case base == "records.delivered", base == "records.in_flight_at_end", strings.HasPrefix(base, "durability.end_to_end"), base == "records.lost.skipped":
 			continue // a producer's records count as delivered only when every group has them
 		case m.Unit == "s":
@@ -202,17 +203,17 @@ func TestLongerRunNeverReducesAccumulatedTime(t *testing.T) {
 	faults := []string{
 		"replace_broker, throttle: SLOW", "disk_loss", "replace_broker", "broker_crash", "broker_stop", "broker_pause", "machine_loss",
 	}
-	searchProperty(t, bothModels(), effort.Choose(1, len(faults), 6*len(faults)), func(seed int) *scenarioDraft {
+	searchProperty(t, bothModels(), effort.ByTestMode(1, len(faults), 6*len(faults)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("longer run", seed)
 		d.replicationFactor, d.members = oneOf(d, 3, 3, 2), 0
 		d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", oneOf(d, 1, 2)))
-		slow := fmt.Sprintf("%d B/s", d.rate*d.recordSize/d.brokers) // less than a broker receives
+		slow := fmt.Sprintf("%d B/s", d.rate*d.recordSize/d.brokers) // a throttle below the broker's incoming traffic
 		d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s", strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), oneOf(d, 20, 30))
 		return d
-	}, timesAccumulate)
+	}, accumulatedTimesNeverDecrease)
 }
 
-func timesAccumulate(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
+func accumulatedTimesNeverDecrease(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].At > spec.Duration/3 {
 		return nil, errNotApplicable
 	}
@@ -226,14 +227,14 @@ func timesAccumulate(g generatedRun, spec *scenario.Spec) (found []violation, er
 		for _, name := range []string{"under_replicated.time", "under_min_isr.time", "leaderless.time", "records.generated"} {
 			// The flow model rounds the times in an incident, so that a run that ends during the
 			// incident can count a little more than the whole incident has.
-			if shorter != nil && valueOf(longer, name) < 0.95*valueOf(shorter, name) {
+			if shorter != nil && firstRunValue(longer, name) < 0.95*firstRunValue(shorter, name) {
 				found = append(found, newViolation(name, "%.4g in a run of %v, but %.4g in a run of %v",
-					valueOf(shorter, name), shorter.About.Duration, valueOf(longer, name), duration))
+					firstRunValue(shorter, name), shorter.About.Duration, firstRunValue(longer, name), duration))
 			}
 		}
 		// A run that ends 15 s or more after the fault includes the broker's fencing, which takes up
 		// to broker.session.timeout.ms and one check, about 10 s.
-		if duration-spec.Faults[0].At >= 15*time.Second && valueOf(longer, "under_replicated.time") == 0 {
+		if duration-spec.Faults[0].At >= 15*time.Second && firstRunValue(longer, "under_replicated.time") == 0 {
 			found = append(found, newViolation("under_replicated.time", "0 in a run of %v in which a broker was down", duration))
 		}
 		shorter = longer
@@ -241,8 +242,9 @@ func timesAccumulate(g generatedRun, spec *scenario.Spec) (found []violation, er
 	return found, nil
 }
 
-// TestReplacedBrokerAgreesWithLostDisk: after replace_broker and after disk_loss an empty broker
-// replicates the same logs, so the partitions are under-replicated equally long.
+// TestReplacedBrokerAgreesWithLostDisk checks that partitions are under-replicated equally long
+// after replace_broker and after disk_loss, since in both cases an empty broker replicates the same
+// logs.
 func TestReplacedBrokerAgreesWithLostDisk(t *testing.T) {
 	draft := func(seed int) *scenarioDraft {
 		d := newScenarioDraft("replacement", seed)
@@ -250,11 +252,12 @@ func TestReplacedBrokerAgreesWithLostDisk(t *testing.T) {
 		d.partitions, d.members = 2*d.brokers, 0
 		return d
 	}
-	// The share of its disk throughput that a broker uses for regular traffic, and the length of the
-	// run in multiples of the time before the fault. Some runs end before the broker has caught up.
+	// loads are the shares of a broker's disk throughput used by regular traffic. lengths are run
+	// durations, in multiples of the time before the fault; some runs end before the broker has
+	// caught up.
 	loads, lengths := []float64{0.55, 0.1, 0.3, 0.7}, []float64{4, 1.2, 2.5}
 	t.Run("hours", func(t *testing.T) {
-		searchProperty(t, []string{"flow"}, effort.Choose(2, 6, 36), func(seed int) *scenarioDraft {
+		searchProperty(t, []string{"flow"}, effort.ByTestMode(2, 6, 36), func(seed int) *scenarioDraft {
 			d := draft(seed)
 			d.hardware, d.recordSize = "{profile: m7g.xlarge, disk_write: 100 MB/s}", 100_000
 			d.rate = int(loads[seed%len(loads)] * 1000 * float64(d.brokers) / 3)
@@ -264,7 +267,7 @@ func TestReplacedBrokerAgreesWithLostDisk(t *testing.T) {
 		}, replacementMatchesDiskLoss)
 	})
 	t.Run("minutes", func(t *testing.T) {
-		searchProperty(t, bothModels(), effort.Choose(0, 2, 12), func(seed int) *scenarioDraft {
+		searchProperty(t, bothModels(), effort.ByTestMode(0, 2, 12), func(seed int) *scenarioDraft {
 			d := draft(seed)
 			d.hardware, d.recordSize = "{profile: i3en.2xlarge, network: 20 MB/s}", 100_000
 			d.rate = int(loads[seed%len(loads)] * 100 * float64(d.brokers) / 3)
@@ -291,7 +294,7 @@ func replacementMatchesDiskLoss(g generatedRun, spec *scenario.Spec) ([]violatio
 	// A replaced broker stops cleanly and leaves the ISR at once, whereas one that loses its disk
 	// is fenced up to 10 s later. That is a sixth of the shortest outage here.
 	const name, tolerance = "under_replicated.time", 0.25
-	if a, b := valueOf(replaced, name), valueOf(lost, name); math.Abs(a-b) > tolerance*max(a, b) {
+	if a, b := firstRunValue(replaced, name), firstRunValue(lost, name); math.Abs(a-b) > tolerance*max(a, b) {
 		return []violation{newViolation(name, "%.4g s after replace_broker, %.4g s after disk_loss", a, b)}, nil
 	}
 	return nil, nil
@@ -309,7 +312,7 @@ func TestConsumersNeverExceedTheirCapacity(t *testing.T) {
 			d.addFault("at: 15 s, kind: %s, target: members of readers, duration: 25 s", oneOf(d, "consumer_crash", "consumer_pause", "consumer_stop"))
 		},
 	}
-	searchProperty(t, bothModels(), effort.Choose(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
+	searchProperty(t, bothModels(), effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("capacity", seed)
 		d.utilization, d.threads = oneOf(d, 0.5, 0.8), oneOf(d, 1, 1, 4)
 		d.group[0], d.groupConfig = "client: java", []string{"max.poll.records: 20"}
@@ -329,31 +332,31 @@ func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []viol
 	group := &spec.Groups[0]
 	perSecond := float64(group.Members*max(1, group.Processing.Threads)) / group.Processing.Time.Seconds()
 	// A model may count the records of a poll all at once, so each member can be one poll ahead.
-	inHand := float64(group.Members) * float64(group.Config.MaxPollRecords)
+	pollAllowance := float64(group.Members) * float64(group.Config.MaxPollRecords)
 	const name = "records.delivered"
-	total := valueOf(set, name)
-	if limit := perSecond*(spec.Duration+spec.Drain).Seconds() + inHand; total > limit {
+	total := firstRunValue(set, name)
+	if limit := perSecond*(spec.Duration+spec.Drain).Seconds() + pollAllowance; total > limit {
 		found = append(found, newViolation(name, "%.0f records, but the consumers can process only %.0f", total, limit))
 	}
-	series, ok := set.SeriesNamed(name)
+	series, ok := set.SeriesByName(name)
 	if !ok {
 		return nil, errors.New("the result has no time series " + name)
 	}
-	// ahead is the most by which any interval that ends at the current point exceeds the capacity.
-	step, sum, ahead, most := set.Grid.Step.Seconds(), 0.0, 0.0, 0.0
-	for _, rate := range result.Observed(series.Mean) {
+	// ahead is the largest excess over the capacity in any interval that ends at the current point.
+	step, sum, ahead, maxAhead := set.Grid.Step.Seconds(), 0.0, 0.0, 0.0
+	for _, rate := range result.DropNaN(series.Mean) {
 		sum += rate * step
 		ahead = max(0, ahead+(rate-1.01*perSecond)*step)
-		most = max(most, ahead)
+		maxAhead = max(maxAhead, ahead)
 	}
-	if most > inHand {
-		found = append(found, newViolation(name, "the time series shows %.0f records more than %.0f records/s allow", most, perSecond))
+	if maxAhead > pollAllowance {
+		found = append(found, newViolation(name, "the time series shows %.0f records more than %.0f records/s allow", maxAhead, perSecond))
 	}
 	// The series can end up to one step before the run does. In the flow model it also includes acknowledged
 	// records that were lost, because consumers still receive them (docs/days.md).
-	slack, lost := perSecond*step+inHand+0.01*total, 0.0
+	slack, lost := perSecond*step+pollAllowance+0.01*total, 0.0
 	if g.model == "flow" {
-		lost = valueOf(set, "records.lost.acked")
+		lost = firstRunValue(set, "records.lost.acked")
 	}
 	if sum < total-slack || sum > total+lost+slack {
 		found = append(found, newViolation(name, "the time series adds up to %.0f records, and the total is %.0f", sum, total))
@@ -361,25 +364,25 @@ func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []viol
 	return found, nil
 }
 
-// TestReassignmentTimeFollowsItsThrottle: a higher throttle never makes a reassignment slower, and a
-// consumer group, which the throttle does not apply to, hardly changes its duration.
+// TestReassignmentTimeFollowsItsThrottle checks that a higher throttle never slows a reassignment
+// down, and that a consumer group, which is not throttled, hardly changes its duration.
 func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
-	moves := []string{"add_brokers, count: 2", "reassign, to: [2, 3, 4]", "remove_broker, target: broker 4", "replace_broker, target: broker 1, duration: 10 s"}
-	searchProperty(t, bothModels(), effort.Choose(1, len(moves), 5*len(moves)), func(seed int) *scenarioDraft {
+	reassignments := []string{"add_brokers, count: 2", "reassign, to: [2, 3, 4]", "remove_broker, target: broker 4", "replace_broker, target: broker 1, duration: 10 s"}
+	searchProperty(t, bothModels(), effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
 		d := newScenarioDraft("throttle", seed)
 		d.brokers, d.rate, d.recordSize, d.duration = oneOf(d, 4, 6), 20, 100_000, 240
 		d.partitions = 3 * d.brokers
 		d.producer = append(d.producer[:2], "keys: {count: 10000}")
-		d.addFault("at: 90 s, kind: %s, throttle: %d MB/s", moves[seed%len(moves)], oneOf(d, 5, 8))
+		d.addFault("at: 90 s, kind: %s, throttle: %d MB/s", reassignments[seed%len(reassignments)], oneOf(d, 5, 8))
 		return d
-	}, throttleDecidesReassignment)
+	}, reassignmentTimeFollowsThrottle)
 }
 
-func throttleDecidesReassignment(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
+func reassignmentTimeFollowsThrottle(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].Move == nil {
 		return nil, errNotApplicable
 	}
-	usual, unread, err := g.simulatePair(nil, []string{"consumers=[]"})
+	withConsumers, withoutConsumers, err := g.simulatePair(nil, []string{"consumers=[]"})
 	if err != nil {
 		return nil, err
 	}
@@ -391,11 +394,11 @@ func throttleDecidesReassignment(g generatedRun, spec *scenario.Spec) (found []v
 	// Brokers enforce a throttle over 11 windows of 1 s (replication.quota.window.num), so a
 	// reassignment proceeds in bursts and can end one burst earlier or later.
 	const name, burst = "reassign.time", 11
-	took := valueOf(usual, name)
-	if alone := valueOf(unread, name); !(math.Abs(took-alone) <= burst) {
+	took := firstRunValue(withConsumers, name)
+	if alone := firstRunValue(withoutConsumers, name); !(math.Abs(took-alone) <= burst) {
 		found = append(found, newViolation(name, "%.4g s with consumers, %.4g s without", took, alone))
 	}
-	if quick := valueOf(faster, name); !(quick <= took+1) {
+	if quick := firstRunValue(faster, name); !(quick <= took+1) {
 		found = append(found, newViolation(name, "%.4g s, but %.4g s with ten times the throttle", took, quick))
 	}
 	return found, nil

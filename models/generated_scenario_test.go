@@ -22,17 +22,17 @@ import (
 type scenarioDraft struct {
 	random rng.Stream
 
-	duration, drain            int // seconds
+	duration, drain            int // in seconds
 	brokers, partitions        int
 	replicationFactor, members int
 	rate                       int     // records/s
 	rateText                   string  // replaces rate in the producer if it is not empty
-	recordSize                 int     // bytes
-	utilization                float64 // of the consumers, 0..1
+	recordSize                 int     // in bytes
+	utilization                float64 // fraction of the consumers' capacity in use
 	threads                    int
 	hardware, acks             string
 
-	top, cluster, topicConfig                     []string
+	topLevel, cluster, topicConfig                []string
 	producer, producerConfig                      []string
 	group, groupConfig, processing                []string
 	moreTopics, moreProducers, moreGroups, faults []string
@@ -66,10 +66,11 @@ func (d *scenarioDraft) addFault(format string, args ...any) {
 	d.faults = append(d.faults, "{"+fmt.Sprintf(format, args...)+"}")
 }
 
-// useJavaClients is for settings that franz-go does not have.
+// useJavaClients switches the producer and the group to the Java client, for settings that franz-go
+// lacks.
 func (d *scenarioDraft) useJavaClients() { d.producer[0], d.group[0] = "client: java", "client: java" }
 
-// yamlMap writes entries as a YAML map on one line, and leaves out the empty ones.
+// yamlMap formats entries as a one-line YAML map, omitting those whose value is an empty map.
 func yamlMap(entries ...[]string) string {
 	var all []string
 	for _, list := range entries {
@@ -91,7 +92,7 @@ func (d *scenarioDraft) text() string {
 	}
 	fmt.Fprintf(&b, "scenario: generated\nduration: %d s\ndrain: %d s\nwarmup: 5 s\n", d.duration, d.drain)
 	fmt.Fprintf(&b, "cluster: %s\n", yamlMap([]string{fmt.Sprint("brokers: ", d.brokers), "hardware: " + d.hardware}, d.cluster))
-	for _, entry := range d.top {
+	for _, entry := range d.topLevel {
 		fmt.Fprintln(&b, entry)
 	}
 	list("topics", append([]string{yamlMap([]string{
@@ -123,10 +124,10 @@ func (d *scenarioDraft) text() string {
 type generatedRun struct {
 	text, model string
 	runs        int
-	cache       *Stock // incidents that the flow model has simulated; may be nil
+	cache       *Cache // incidents that the flow model has simulated; may be nil
 }
 
-// parse applies overrides of the form "path=value".
+// parse parses the scenario with overrides of the form "path=value".
 func (g generatedRun) parse(overrides ...string) (*scenario.Spec, error) {
 	all := []scenario.Override{{Path: "replications", Value: fmt.Sprint(max(1, g.runs))}}
 	for _, o := range overrides {
@@ -146,12 +147,12 @@ func (g generatedRun) simulate(overrides ...string) (*result.Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	return Simulate(context.Background(), spec, Options{Plane: g.model, Workers: runtime.GOMAXPROCS(0), Stock: g.cache})
+	return Simulate(context.Background(), spec, Options{Plane: g.model, Workers: runtime.GOMAXPROCS(0), Cache: g.cache})
 }
 
 // A violation is one way in which a scenario breaks a property.
 type violation struct {
-	metric  string // without labels
+	metric  string // metric name without labels
 	message string
 }
 
@@ -175,7 +176,7 @@ func checkGenerated(t *testing.T, text string, check scenarioCheck) {
 		messages = append(messages, v.message)
 	}
 	t.Errorf("%s\nin this scenario:\n%s", strings.Join(messages, "\n"), text)
-	if effort.Choose(false, false, true) {
+	if effort.ByTestMode(false, false, true) {
 		t.Logf("shrunk to:\n%s", shrink.YAML(text, func(smaller string) bool {
 			again, err := check(smaller)
 			return err == nil && slices.ContainsFunc(again, func(v violation) bool { return v.metric == found[0].metric })

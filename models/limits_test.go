@@ -9,12 +9,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// What keeps partitions from taking writes costs a day what it costs batch by batch, for as long as it lasts:
-// records wait until their producers give them up, others go on, and the last are under way at the end.
-func TestRefusedWrites(t *testing.T) {
-	effort.Slow(t)
+// TestUnwritablePartitionsAgreeBetweenModels checks long outages in which partitions reject writes.
+// In both models, records wait until their delivery timeout, other partitions keep working, and the
+// last records are still in flight at the end.
+func TestUnwritablePartitionsAgreeBetweenModels(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	const lasting = `scenario: lasting
+	const text = `scenario: lasting
 duration: 10 min
 cluster: {brokers: 6, racks: 3}
 topics: [{name: t, assignment: [[1, 2, 3], [2, 3, 4], [3, 4, 5], [4, 5, 6], [5, 6, 1], [6, 1, 2], [1, 3, 5], [2, 4, 6], [3, 5, 1], [4, 6, 2], [5, 1, 3], [6, 2, 4]]}]
@@ -24,7 +25,7 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 `
 	for _, c := range []struct {
 		name, path, value string
-		open              bool // something is under way at the end
+		pendingAtEnd      bool // records are still in flight when the run ends
 	}{
 		{"no copy is left", "topics.t.assignment", "[[1], [2], [3], [4], [5], [6], [1], [2], [3], [4], [5], [6]]", true},
 		{"too few are left", "topics.t.config.min.insync.replicas", "3", true},
@@ -32,32 +33,32 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			changes := []scenario.Override{{Path: c.path, Value: c.value}}
-			if !c.open {
-				changes = append(changes, scenario.Override{Path: "topics.t.config.min.insync.replicas", Value: "2"})
+			overrides := []scenario.Override{{Path: c.path, Value: c.value}}
+			if !c.pendingAtEnd {
+				overrides = append(overrides, scenario.Override{Path: "topics.t.config.min.insync.replicas", Value: "2"})
 			}
-			truth, day := groupOnBothPlanes(t, lasting, 1, changes...)
+			batchSet, flowSet := runTextInBothModels(t, text, 1, overrides...)
 			for _, m := range []struct {
-				name  string
-				share float64 // that keys and the first seconds may differ by
+				name              string
+				relativeTolerance float64 // allows for key distribution and the first seconds of the fault
 			}{{"records.lost.expired", 0.1}, {"records.in_flight_at_end", 0.15}, {"produce.stall", 0.02}, {"records.delivered", 0.02}} {
-				want, got := valuesOfDay(truth, m.name)[0], valuesOfDay(day, m.name)[0]
-				if math.Abs(got-want) > m.share*want+1 {
+				want, got := valuesPerRun(batchSet, m.name)[0], valuesPerRun(flowSet, m.name)[0]
+				if math.Abs(got-want) > m.relativeTolerance*want+1 {
 					t.Errorf("%s is %g in a day, and %g batch by batch", m.name, got, want)
 				}
 			}
-			if behind := valuesOfDay(day, "lag.time")[0]; behind > 125 {
-				t.Errorf("a group is %g s behind, and producers gave up what is older than 120 s", behind)
+			if lag := valuesPerRun(flowSet, "lag.time")[0]; lag > 125 {
+				t.Errorf("a group is %g s behind, and producers gave up what is older than 120 s", lag)
 			}
 		})
 	}
 }
 
-// A run is over when every record has met its end, however long its drain may last, and so are its
-// time lines.
-func TestTimeLinesEndWithTheRun(t *testing.T) {
+// TestTimeSeriesEndWithTheRun checks that a run and its time series end once every record is
+// delivered or lost, however long a drain the scenario allows.
+func TestTimeSeriesEndWithTheRun(t *testing.T) {
 	t.Parallel()
-	const soon = `scenario: soon
+	const text = `scenario: soon
 duration: 20 s
 drain: 7 d
 cluster: {brokers: 3}
@@ -65,18 +66,18 @@ topics: [{name: t, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KiB}]
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}}]
 `
-	batch, day := groupOnBothPlanes(t, soon, 2)
+	batch, flowSet := runTextInBothModels(t, text, 2)
 	for _, set := range []struct {
-		name  string
-		count int
-		step  time.Duration
-		lines int
+		name   string
+		count  int
+		step   time.Duration
+		points int
 	}{
 		{"batch by batch", batch.Grid.Count, batch.Grid.Step, len(batch.Series[0].Mean)},
-		{"a day", day.Grid.Count, day.Grid.Step, len(day.Series[0].Mean)},
+		{"a day", flowSet.Grid.Count, flowSet.Grid.Step, len(flowSet.Series[0].Mean)},
 	} {
-		if end := time.Duration(set.count-1) * set.step; end < 20*time.Second || end > 22*time.Second || set.lines != set.count {
-			t.Errorf("%s: time lines of %d points end at %v", set.name, set.lines, end)
+		if end := time.Duration(set.count-1) * set.step; end < 20*time.Second || end > 22*time.Second || set.points != set.count {
+			t.Errorf("%s: time lines of %d points end at %v", set.name, set.points, end)
 		}
 	}
 }

@@ -10,40 +10,40 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestEstimateMemory: what a replication keeps lies within a factor of two of the
-// estimate, which decides how many replications run at a time. Not parallel: the heap is
-// everybody's.
+// TestEstimateMemory checks that the memory a replication retains is within a factor of two of the
+// estimate, which determines how many replications run concurrently. The test is not parallel
+// because it measures the shared heap.
 func TestEstimateMemory(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	for name, spec := range map[string]*scenario.Spec{
-		"many members": parsed(t, "members", []byte(large.Members(500))),
-		"many topics":  parsed(t, "topics", []byte(large.Topics(300))),
-		"many records": embedded(t, "healthy-10000", "replications=1"),
-		"few records":  embedded(t, "leader-crash-acks-1", "replications=1"),
+		"many members": mustParse(t, "members", []byte(large.ManyMembers(500))),
+		"many topics":  mustParse(t, "topics", []byte(large.ManyTopics(300))),
+		"many records": loadEmbedded(t, "healthy-10000", "replications=1"),
+		"few records":  loadEmbedded(t, "leader-crash-acks-1", "replications=1"),
 	} {
-		plane, err := batch.New(spec)
+		model, err := batch.New(spec)
 		if err != nil {
 			t.Fatal(err)
 		}
 		before := heapInUse()
-		runner := plane.NewRunner()
+		runner := model.NewRunner()
 		r, err := runner.Run(t.Context(), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		kept := float64(heapInUse() - before)
-		if estimate := float64(batch.EstimateMemory(spec)); kept > 2*estimate || kept < estimate/2 {
-			t.Errorf("%s: a replication keeps %.1f MB, and the estimate is %.1f", name, kept/1e6, estimate/1e6)
+		retained := float64(heapInUse() - before)
+		if estimate := float64(batch.EstimateMemory(spec)); retained > 2*estimate || retained < estimate/2 {
+			t.Errorf("%s: a replication keeps %.1f MB, and the estimate is %.1f", name, retained/1e6, estimate/1e6)
 		}
 		runtime.KeepAlive(runner)
 		runtime.KeepAlive(r)
 	}
 }
 
-// heapInUse is the size of everything that is still referred to.
+// heapInUse returns the size of all reachable objects, in bytes.
 func heapInUse() int64 {
 	runtime.GC()
-	runtime.GC() // what a sync.Pool holds survives one
+	runtime.GC() // objects in a sync.Pool survive one collection
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)

@@ -9,32 +9,33 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// SimulatePart runs some of a scenario's replications, which part.Merge puts together with the
-// others. When ctx ends early it returns what is done so far, together with ctx's error.
+// SimulatePart runs a range of a scenario's replications, which part.Merge later combines with the
+// other parts. If ctx ends early, it returns the replications finished so far together with the
+// error of ctx.
 func SimulatePart(ctx context.Context, spec *scenario.Spec, options Options, span part.Span) (*part.Recorder, error) {
-	name, err := ChoosePlane(spec, options.Plane)
+	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
 		return nil, err
 	}
 	if name == "years" {
 		return nil, fmt.Errorf("scenario %s spans years, whose runs are all drawn from the same incidents; run it on one machine", spec.Name)
 	}
-	plane, err := newPlane(spec, name, options)
+	prepared, err := prepareModel(spec, name, options)
 	if err != nil {
 		return nil, err
 	}
 	recorder, err := part.NewRecorder(part.Run{
-		Header: plane.header(spec, name, options), Warnings: result.WarningsOf(spec),
+		Header: prepared.header(spec, name, options), Warnings: result.ScenarioWarnings(spec),
 		Files: spec.Files, Replications: spec.Replications,
 	}, span)
 	if err != nil {
 		return nil, err
 	}
-	before := span.First - 1
-	if tell := options.Progress; tell != nil {
-		options.Progress = func(done, total int) { tell(done-before, total-before) }
+	skipped := span.First - 1
+	if progress := options.Progress; progress != nil {
+		options.Progress = func(done, total int) { progress(done-skipped, total-skipped) }
 	}
-	err = replicate(ctx, plane, before, span.Last, options, recorder.Add)
-	recorder.Incidents = plane.bought()
+	err = runReplications(ctx, prepared, skipped, span.Last, options, recorder.Add)
+	recorder.Incidents = prepared.sampledIncidents()
 	return recorder, err
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
-// twoPods has 6 consumers that process 10 records/s each.
-const twoPods = `scenario: pods
+// twoPodScenario has two pods with three consumers each, and each consumer processes 10 records/s.
+const twoPodScenario = `scenario: pods
 duration: 2 min
 replications: 1
 cluster: {brokers: 3}
@@ -26,9 +26,9 @@ producers:
 consumers: [{group: g, topics: [t], members: 2, concurrency: 3, processing: {time: 100 ms}}]
 `
 
-func simulatePods(t *testing.T, model string, sets ...string) *result.Set {
+func simulatePods(t *testing.T, model string, overrides ...string) *result.Set {
 	t.Helper()
-	spec, problems := parse.Scenario("pods.yaml", []byte(twoPods), parse.Options{Overrides: overridesOf(t, sets)})
+	spec, problems := parse.Scenario("pods.yaml", []byte(twoPodScenario), parse.Options{Overrides: parseOverrides(t, overrides)})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -40,33 +40,33 @@ func simulatePods(t *testing.T, model string, sets ...string) *result.Set {
 }
 
 func TestPodsInBothModels(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	const grow = "consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 4}, {at: 90 s, members: 1}]}"
 	// Times may be off by a few seconds, as the batch model runs until the last record is processed.
 	for name, c := range map[string]struct {
-		sets []string
-		want []reckoning
+		overrides []string
+		want      []expectedMetric
 	}{
-		"fixed size":                       {nil, []reckoning{{"consumers.members", 6, 0}, {"consumers.time", 2 * 120, 5}}},
-		"the autoscaler counts pods":       {[]string{grow}, []reckoning{{"consumers.members", 12, 0}, {"consumers.time", 2*30 + 4*60 + 30, 15}}},
-		"a node has room for pods":         {[]string{grow, "consumers.g.nodes={members: 4, start: 40 s}"}, []reckoning{{"nodes.wait", 0, 0}, {"nodes.time", 120, 0}}},
-		"a pod waits for its node":         {[]string{grow, "consumers.g.nodes={members: 2, start: 40 s}"}, []reckoning{{"nodes.wait", 40, 0}, {"consumers.members", 12, 0}}},
-		"a fault targets one consumer":     {[]string{"faults=[{at: 30 s, kind: consumer_stop, target: member 6 of g, duration: 30 s}]"}, []reckoning{{"consumers.time", 2*120 - 30/3, 5}}},
-		"a lost node takes whole pods":     {[]string{"consumers.g.nodes={members: 1, start: 20 s}", "faults=[{at: 10 s, kind: node_loss, target: node of g}]"}, []reckoning{{"consumers.time", 2*120 - 20, 5}}},
-		"a deploy restarts one pod a time": {[]string{"faults=[{at: 10 s, kind: rolling_restart, target: members of g, duration: 20 s, pause: 10 s}]"}, []reckoning{{"rebalances", 4, 0}, {"consumers.time", 2*120 - 2*20, 5}}},
+		"fixed size":                       {nil, []expectedMetric{{"consumers.members", 6, 0}, {"consumers.time", 2 * 120, 5}}},
+		"the autoscaler counts pods":       {[]string{grow}, []expectedMetric{{"consumers.members", 12, 0}, {"consumers.time", 2*30 + 4*60 + 30, 15}}},
+		"a node has room for pods":         {[]string{grow, "consumers.g.nodes={members: 4, start: 40 s}"}, []expectedMetric{{"nodes.wait", 0, 0}, {"nodes.time", 120, 0}}},
+		"a pod waits for its node":         {[]string{grow, "consumers.g.nodes={members: 2, start: 40 s}"}, []expectedMetric{{"nodes.wait", 40, 0}, {"consumers.members", 12, 0}}},
+		"a fault targets one consumer":     {[]string{"faults=[{at: 30 s, kind: consumer_stop, target: member 6 of g, duration: 30 s}]"}, []expectedMetric{{"consumers.time", 2*120 - 30/3, 5}}},
+		"a lost node takes whole pods":     {[]string{"consumers.g.nodes={members: 1, start: 20 s}", "faults=[{at: 10 s, kind: node_loss, target: node of g}]"}, []expectedMetric{{"consumers.time", 2*120 - 20, 5}}},
+		"a deploy restarts one pod a time": {[]string{"faults=[{at: 10 s, kind: rolling_restart, target: members of g, duration: 20 s, pause: 10 s}]"}, []expectedMetric{{"rebalances", 4, 0}, {"consumers.time", 2*120 - 2*20, 5}}},
 		// At 30 records/s and a target of 8 per pod, the HPA needs 4 pods.
 		"metrics are per pod": {
 			[]string{"consumers.g.autoscaler={kind: hpa, min: 1, max: 4, metric: records_per_second, target: 8/s}"},
-			[]reckoning{{"consumers.members", 12, 0}},
+			[]expectedMetric{{"consumers.members", 12, 0}},
 		},
 	} {
 		for _, model := range []string{"batch", "flow"} {
 			t.Run(name+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				set := simulatePods(t, model, c.sets...)
+				set := simulatePods(t, model, c.overrides...)
 				for _, w := range c.want {
-					if got := valuesOf(t, set, w.metric)[0]; math.Abs(got-w.want) > w.within {
-						t.Errorf("%s is %v, want %v ± %v", w.metric, got, w.want, w.within)
+					if got := metricValues(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance {
+						t.Errorf("%s is %v, want %v ± %v", w.metric, got, w.want, w.tolerance)
 					}
 				}
 			})
@@ -75,11 +75,11 @@ func TestPodsInBothModels(t *testing.T) {
 }
 
 func TestReportCountsPodsAndConsumers(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	_, scaled := runRegression(t, "listener-concurrency", "replications=1")
 	for want, set := range map[string]*result.Set{"8 pods (24 consumers)": scaled, "2 pods (6 consumers)": simulatePods(t, "flow")} {
 		var out strings.Builder
-		if err := render.Terminal(&out, set, render.TerminalOptions{}); err != nil {
+		if err := render.WriteTerminal(&out, set, render.TerminalOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
@@ -90,11 +90,11 @@ func TestReportCountsPodsAndConsumers(t *testing.T) {
 
 // The records.delivered series counts a record when the slowest group has processed it.
 func TestDeliveredSeriesFollowsProcessing(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	const overload = "producers.p.rate=100/s"
 	for name, c := range map[string]struct {
-		sets     []string
-		capacity float64
+		overrides []string
+		capacity  float64
 	}{
 		"overloaded":     {[]string{overload}, 60},
 		"a crash":        {[]string{overload, "faults=[{at: 20 s, kind: consumer_crash, target: member 1 of g, duration: 10 s}]"}, 60},
@@ -108,18 +108,18 @@ func TestDeliveredSeriesFollowsProcessing(t *testing.T) {
 		for _, model := range []string{"batch", "flow"} {
 			t.Run(name+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				set := simulatePods(t, model, append(c.sets, "drain=5 min")...)
-				line, _ := set.SeriesNamed("records.delivered")
-				sum, rates := 0.0, result.Observed(line.Mean)
+				set := simulatePods(t, model, append(c.overrides, "drain=5 min")...)
+				series, _ := set.SeriesByName("records.delivered")
+				sum, rates := 0.0, result.DropNaN(series.Mean)
 				for _, rate := range rates {
 					sum += rate * set.Grid.Step.Seconds()
 				}
 				// Each of 6 consumers may finish one more record in a step than its mean rate allows.
-				if most := c.capacity + 6/set.Grid.Step.Seconds(); slices.Max(rates) > most {
+				if limit := c.capacity + 6/set.Grid.Step.Seconds(); slices.Max(rates) > limit {
 					t.Errorf("the series peaks at %.1f records/s, and the consumers can process %v", slices.Max(rates), c.capacity)
 				}
 				// The series ends at its last whole step.
-				if want := valuesOf(t, set, "records.delivered{producer=p}")[0]; math.Abs(sum-want) > c.capacity*set.Grid.Step.Seconds() {
+				if want := metricValues(t, set, "records.delivered{producer=p}")[0]; math.Abs(sum-want) > c.capacity*set.Grid.Step.Seconds() {
 					t.Errorf("the series adds up to %.0f records, want %v", sum, want)
 				}
 			})
@@ -129,7 +129,7 @@ func TestDeliveredSeriesFollowsProcessing(t *testing.T) {
 
 // Each task of streams-scale-out has 5 GB of state, which takes 167 s to restore.
 func TestStreamsTaskAssignment(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	const (
 		restore = 5000.0 / 30
 		session = 45
@@ -141,28 +141,29 @@ func TestStreamsTaskAssignment(t *testing.T) {
 	)
 	// A cooperative handover takes one heartbeat interval of 3 s, and a session ends up to 3 s early.
 	for name, c := range map[string]struct {
-		sets []string
-		want []reckoning
+		overrides []string
+		want      []expectedMetric
 	}{
-		// Dealing 12 tasks to 3 instances instead of 2 moves 8. Each round has a probe and a handover.
-		"two warm-ups at a time":     {nil, []reckoning{{"rebalances", 1 + 4*2, 0}, {"rebalance.pause", 3, 1}}},
-		"all warm-ups at once":       {[]string{"consumers.view.config={max.warmup.replicas: 8, probing.rebalance.interval.ms: 900000}"}, []reckoning{{"rebalances", 1 + 2, 0}}},
-		"any lag is acceptable":      {[]string{"consumers.view.config={acceptable.recovery.lag: 9223372036854775807}"}, []reckoning{{"rebalance.pause", 4 * restore, 7}}},
-		"several threads":            {[]string{"consumers.view.concurrency=2"}, []reckoning{{"rebalance.pause", 3, 1}}},
-		"eager":                      {[]string{"consumers.view.protocol=eager"}, []reckoning{{"rebalances", 1 + 4, 0}, {"rebalance.pause", 2, 2}}},
-		"scale-in restores":          {[]string{scaleIn, members}, []reckoning{{"rebalance.pause", session + 2*restore, 7}}},
-		"scale-in with a standby":    {[]string{scaleIn, members, standby}, []reckoning{{"rebalance.pause", session, 7}}},
-		"a crash restores":           {[]string{three, members, crash}, []reckoning{{"rebalance.pause", session + 2*restore, 7}}},
-		"a crash with a standby":     {[]string{three, members, crash, standby}, []reckoning{{"rebalance.pause", session, 7}}},
-		"a static member loses disk": {[]string{three, members, "consumers.view.config={group.instance.id: a, session.timeout.ms: 600000}", crash}, []reckoning{{"rebalance.pause", 300 + 4*restore, 7}}},
+		// Distributing 12 tasks over 3 instances instead of 2 moves 8 of them. Each round has a
+		// probing rebalance and a handover.
+		"two warm-ups at a time":     {nil, []expectedMetric{{"rebalances", 1 + 4*2, 0}, {"rebalance.pause", 3, 1}}},
+		"all warm-ups at once":       {[]string{"consumers.view.config={max.warmup.replicas: 8, probing.rebalance.interval.ms: 900000}"}, []expectedMetric{{"rebalances", 1 + 2, 0}}},
+		"any lag is acceptable":      {[]string{"consumers.view.config={acceptable.recovery.lag: 9223372036854775807}"}, []expectedMetric{{"rebalance.pause", 4 * restore, 7}}},
+		"several threads":            {[]string{"consumers.view.concurrency=2"}, []expectedMetric{{"rebalance.pause", 3, 1}}},
+		"eager":                      {[]string{"consumers.view.protocol=eager"}, []expectedMetric{{"rebalances", 1 + 4, 0}, {"rebalance.pause", 2, 2}}},
+		"scale-in restores":          {[]string{scaleIn, members}, []expectedMetric{{"rebalance.pause", session + 2*restore, 7}}},
+		"scale-in with a standby":    {[]string{scaleIn, members, standby}, []expectedMetric{{"rebalance.pause", session, 7}}},
+		"a crash restores":           {[]string{three, members, crash}, []expectedMetric{{"rebalance.pause", session + 2*restore, 7}}},
+		"a crash with a standby":     {[]string{three, members, crash, standby}, []expectedMetric{{"rebalance.pause", session, 7}}},
+		"a static member loses disk": {[]string{three, members, "consumers.view.config={group.instance.id: a, session.timeout.ms: 600000}", crash}, []expectedMetric{{"rebalance.pause", 300 + 4*restore, 7}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, set := runRegression(t, "streams-scale-out", c.sets...)
+			_, set := runRegression(t, "streams-scale-out", c.overrides...)
 			for _, w := range c.want {
-				// The flow model takes steps of 1/40 of the lag.
-				if got := valuesOf(t, set, w.metric)[0]; math.Abs(got-w.want) > w.within+w.want/40 {
-					t.Errorf("%s is %v, want %.0f ± %v", w.metric, got, w.want, w.within)
+				// The flow model advances in time steps of 1/40 of the lag.
+				if got := metricValues(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance+w.want/40 {
+					t.Errorf("%s is %v, want %.0f ± %v", w.metric, got, w.want, w.tolerance)
 				}
 			}
 		})
@@ -170,11 +171,11 @@ func TestStreamsTaskAssignment(t *testing.T) {
 }
 
 func TestCauseOfLagAfterRescaling(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	for name, c := range map[string]struct {
-		scenario string
-		sets     []string
-		want     string
+		scenario  string
+		overrides []string
+		want      string
 	}{
 		"a handover": {"streams-scale-out", nil, "while rebalances moved them"},
 		// Two instances process 4,000 records/s, and three 6,000.
@@ -185,13 +186,13 @@ func TestCauseOfLagAfterRescaling(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, set := runRegression(t, c.scenario, c.sets...)
-			told, err := explain.Diagnose(set, spec, explain.Lag, 0, nil)
+			spec, set := runRegression(t, c.scenario, c.overrides...)
+			diagnosis, err := explain.Diagnose(set, spec, explain.MetricLag, 0, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !strings.Contains(told.Why, c.want) {
-				t.Errorf("the cause is %q, want one with %q", told.Why, c.want)
+			if !strings.Contains(diagnosis.RootCause, c.want) {
+				t.Errorf("the cause is %q, want one with %q", diagnosis.RootCause, c.want)
 			}
 		})
 	}

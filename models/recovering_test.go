@@ -6,14 +6,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 )
 
-func TestRecoveringReplicasPassNoUpperLimit(t *testing.T) {
-	effort.Slow(t)
+func TestUnderReplicationIsLowerBoundWhileReplicasRecover(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	var stock models.Stock
+	var cache models.Cache
 	for _, c := range []struct {
 		fault      string
 		recovering bool
@@ -23,7 +23,7 @@ func TestRecoveringReplicasPassNoUpperLimit(t *testing.T) {
 		{"kind: broker_stop, duration: 10 min", true},
 		{"kind: replace_broker, duration: 5 s, throttle: 1 KB/s", true},
 	} {
-		spec := parsed(t, "recovering", []byte(`scenario: recovering
+		spec := mustParse(t, "recovering", []byte(`scenario: recovering
 duration: 60 s
 drain: 5 s
 replications: 1
@@ -34,10 +34,10 @@ faults: [{at: 20 s, target: broker 3, `+c.fault+`}]
 objectives: [max(under_replicated.time) < 1 h]
 `))
 		for _, model := range []string{"batch", "flow"} {
-			set := simulateOn(t, spec, model, &stock)
+			set := simulateWithModel(t, spec, model, &cache)
 			all, _ := set.Metric("under_replicated.time")
 			warned := strings.Contains(strings.Join(set.Warnings, "\n"), "only a lower bound")
-			verdict := objectives.Judge(set, spec)[0]
+			verdict := objectives.Evaluate(set, spec)[0]
 			if (all.Unfinished.Runs == 1) != c.recovering || warned != c.recovering || strings.Contains(verdict.Words, "still out of sync") != c.recovering {
 				t.Errorf("%s, %s: unfinished %+v, warnings %q, verdict %q", model, c.fault, all.Unfinished, set.Warnings, verdict.Words)
 			}
@@ -48,14 +48,14 @@ objectives: [max(under_replicated.time) < 1 h]
 	}
 }
 
-func TestEndlessReplacement(t *testing.T) {
-	effort.Slow(t)
+func TestUnfinishedReplacementPassesNoObjective(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, set := runRegression(t, "unfinished-replacement", "replications=6", "objectives=[max(under_replicated.time) < 900 h, max(reassign.time) < 7 h]")
-	if m, _ := set.Metric("under_replicated.time"); !(set.Greatest(m).Value < 263000) {
-		t.Errorf("under_replicated.time is %.0f s, want about 259,200 s", set.Greatest(m).Value)
+	if m, _ := set.Metric("under_replicated.time"); !(set.EstimateMax(m).Value < 263000) {
+		t.Errorf("under_replicated.time is %.0f s, want about 259,200 s", set.EstimateMax(m).Value)
 	}
-	for _, got := range objectives.Judge(set, spec) {
+	for _, got := range objectives.Evaluate(set, spec) {
 		if got.Verdict == result.Pass || !strings.Contains(got.Words, "raise the throttle") {
 			t.Errorf("%s: %s (%s)", got.Expression, got.Verdict, got.Words)
 		}

@@ -19,7 +19,7 @@ import (
 // lines. Each file derives its expected range in a comment. A line "# model: flow" or
 // "# model: batch" selects the model.
 func TestRegressions(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	paths, err := filepath.Glob(filepath.Join("testdata", "regressions", "*.yaml"))
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no scenarios found: %v", err)
@@ -29,10 +29,10 @@ func TestRegressions(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			spec, set := runRegression(t, name)
-			if len(spec.Expect) == 0 {
+			if len(spec.Expectations) == 0 {
 				t.Error("the scenario has no expect: lines")
 			}
-			for _, o := range objectives.Expected(set, spec) {
+			for _, o := range objectives.EvaluateExpectations(set, spec) {
 				if o.Verdict != result.Pass {
 					t.Errorf("%s: %s: %s", o.Verdict, o.Expression, o.Words)
 				}
@@ -42,7 +42,7 @@ func TestRegressions(t *testing.T) {
 }
 
 // runRegression simulates a scenario of testdata/regressions, with overrides as in --set.
-func runRegression(t *testing.T, name string, sets ...string) (*scenario.Spec, *result.Set) {
+func runRegression(t *testing.T, name string, overrides ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
 	dir := filepath.Join("testdata", "regressions")
 	read := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(dir, name)) }
@@ -50,7 +50,7 @@ func runRegression(t *testing.T, name string, sets ...string) (*scenario.Spec, *
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := parse.Scenario(name+".yaml", source, parse.Options{Overrides: overridesOf(t, sets), ReadFile: read})
+	spec, problems := parse.Scenario(name+".yaml", source, parse.Options{Overrides: parseOverrides(t, overrides), ReadFile: read})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -9,9 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 )
 
-// runScraped runs a replication, and adds to its scrapes the trouble that its results show.
+// runScraped runs a replication and returns its scrapes, annotated with whether a disk filled up,
+// records were dropped or the cluster was overloaded.
 func runScraped(ctx context.Context, r runner, number int) (result.Replication, *scrape.Run, error) {
-	out, run, err := r.Scraped(ctx, number)
+	out, run, err := r.RunWithScrapes(ctx, number)
 	if err != nil {
 		return out, run, err
 	}
@@ -19,12 +20,12 @@ func runScraped(ctx context.Context, r runner, number int) (result.Replication, 
 		switch o := &out.Observations[i]; {
 		case !o.Observed:
 		case o.Name == "disk.full.after":
-			run.DiskFull = max(time.Duration(o.Value*float64(time.Second)), 1)
+			run.DiskFullAt = max(time.Duration(o.Value*float64(time.Second)), 1)
 		case o.Name == "records.lost.buffer", o.Name == "records.lost.expired":
-			run.Dropped = run.Dropped || o.Value > 0
+			run.HasDroppedRecords = run.HasDroppedRecords || o.Value > 0
 		}
 	}
-	run.Overloaded = slices.ContainsFunc(out.Warnings, result.IsOverload) ||
+	run.Overloaded = slices.ContainsFunc(out.Warnings, result.IsOverloadWarning) ||
 		slices.ContainsFunc(run.Nodes, func(n scrape.Node) bool { return hasBusyThreads(&n, run.Count) })
 	return out, run, nil
 }
@@ -32,11 +33,11 @@ func runScraped(ctx context.Context, r runner, number int) (result.Replication, 
 // hasBusyThreads reports whether a broker's I/O or network threads had too little idle time in two
 // consecutive samples of a run's scrapes.
 func hasBusyThreads(n *scrape.Node, scrapes int) bool {
-	const leastIdle = 0.3 // Kafka's documentation, "Monitoring": both idle ratios are "ideally > 0.3"
+	const minIdleRatio = 0.3 // Kafka's documentation, "Monitoring": both idle ratios are "ideally > 0.3"
 	const samples = 100
 	wasBusy := false
-	for k := 1; n.Broker && k < scrapes; k += 1 + scrapes/samples {
-		isBusy := n.Up.At(k) == 1 && (n.HandlersIdle.At(k) < leastIdle || n.NetworkIdle.At(k) < leastIdle)
+	for k := 1; n.IsBroker && k < scrapes; k += 1 + scrapes/samples {
+		isBusy := n.Up.At(k) == 1 && (n.HandlersIdle.At(k) < minIdleRatio || n.NetworkIdle.At(k) < minIdleRatio)
 		if isBusy && wasBusy {
 			return true
 		}

@@ -20,21 +20,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// embedded parses an embedded scenario, with overrides as of --set.
-func embedded(t *testing.T, name string, sets ...string) *scenario.Spec {
+// loadEmbedded parses an embedded scenario, with overrides as in --set.
+func loadEmbedded(t *testing.T, name string, setArgs ...string) *scenario.Spec {
 	t.Helper()
 	e, ok := scenarios.ByName(name)
 	if !ok {
 		t.Fatalf("no scenario %s is embedded", name)
 	}
-	return parsed(t, e.Name, e.Source, sets...)
+	return mustParse(t, e.Name, e.Source, setArgs...)
 }
 
-// overridesOf parses arguments of --set.
-func overridesOf(t *testing.T, sets []string) []scenario.Override {
+// parseOverrides parses arguments of --set.
+func parseOverrides(t *testing.T, setArgs []string) []scenario.Override {
 	t.Helper()
-	overrides := make([]scenario.Override, 0, len(sets))
-	for _, text := range sets {
+	overrides := make([]scenario.Override, 0, len(setArgs))
+	for _, text := range setArgs {
 		o, err := parse.ParseOverride(text)
 		if err != nil {
 			t.Fatal(err)
@@ -44,10 +44,10 @@ func overridesOf(t *testing.T, sets []string) []scenario.Override {
 	return overrides
 }
 
-// parsed parses a scenario, with overrides as of --set.
-func parsed(t *testing.T, name string, source []byte, sets ...string) *scenario.Spec {
+// mustParse parses a scenario, with overrides as in --set, and fails the test on any problem.
+func mustParse(t *testing.T, name string, source []byte, setArgs ...string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse(name, source, overridesOf(t, sets))
+	spec, problems := scenarios.Parse(name, source, parseOverrides(t, setArgs))
 	for _, p := range problems {
 		t.Errorf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Message)
 	}
@@ -57,7 +57,7 @@ func parsed(t *testing.T, name string, source []byte, sets ...string) *scenario.
 	return spec
 }
 
-// simulate runs a scenario; the ledger of each replication is checked on the way.
+// simulate runs a scenario, which also checks the record ledger of each replication.
 func simulate(t *testing.T, spec *scenario.Spec, workers int) *result.Set {
 	t.Helper()
 	set, err := models.Simulate(context.Background(), spec, models.Options{Workers: workers, Version: "test"})
@@ -67,51 +67,51 @@ func simulate(t *testing.T, spec *scenario.Spec, workers int) *result.Set {
 	return set
 }
 
-// TestShippedScenarios: every scenario within the program shows what its author expects, with
-// bounds that its file derives, without a warning; what its users ask of it gets an answer; and no
-// replication goes beyond what closed forms say of the scenario. In make test one in eight runs often
-// enough to settle its verdicts, and in make long all do.
+// TestShippedScenarios checks that every embedded scenario meets the expectations in its file
+// without unexpected warnings, that its objectives get a conclusive verdict, and that no
+// replication exceeds the scenario's closed-form bounds. In make test, one scenario in eight has
+// enough replications for conclusive verdicts; in make long, all do.
 func TestShippedScenarios(t *testing.T) {
-	var stock impact.Stock // days that are alike share what was simulated for them
+	var cache impact.Cache // similar scenarios share their simulated incidents
 	for i, e := range scenarios.Embedded() {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
-			spec := parsed(t, e.Name, e.Source)
+			spec := mustParse(t, e.Name, e.Source)
 			if spec.Name != e.Name {
 				t.Errorf("scenario: %s in the file %s/%s.yaml", spec.Name, e.Folder, e.Name)
 			}
-			if e.Folder == "verify" { // whose objectives are what is expected of the model
-				spec.Expect, spec.Objectives = spec.Objectives, nil
+			if e.Folder == "verify" { // in this folder, the objectives are the expectations of the model
+				spec.Expectations, spec.Objectives = spec.Objectives, nil
 			} else if len(spec.Objectives) == 0 {
 				t.Error("it has no objectives")
 			}
 			if e.Name == "follower-kill-acks-1" { // see TestDeadFollowerDelaysConsumersUntilItIsFenced
-				spec.Expect = slices.DeleteFunc(spec.Expect, func(o scenario.Objective) bool { return o.Expression == "max(delivery.latency) < 11 s" })
+				spec.Expectations = slices.DeleteFunc(spec.Expectations, func(o scenario.Objective) bool { return o.Expression == "max(delivery.latency) < 11 s" })
 			}
-			if len(spec.Expect) == 0 {
+			if len(spec.Expectations) == 0 {
 				t.Error("it expects nothing of the model")
 			}
-			if testing.Short() && e.Name != quickDay && (i%16 != 0 || spec.Duration > 20*time.Minute) {
-				t.Skip("with -short one in sixteen runs, and of days " + quickDay)
+			if testing.Short() && e.Name != shortFlowScenario && (i%16 != 0 || spec.Duration > 20*time.Minute) {
+				t.Skip("with -short one in sixteen runs, and of days " + shortFlowScenario)
 			}
-			if cheaper := cheaperThan(e.Name); cheaper != "" {
-				effort.Long(t, cheaper)
+			if cheaper := cheaperSubstitute(e.Name); cheaper != "" {
+				effort.SkipUnlessLong(t, cheaper)
 			}
-			settled := effort.Choose(false, i%8 == 0, true)
-			set := asExpected(t, e, spec, &stock, settled)
-			shows := trapOf(e.Name)
+			conclusive := effort.ByTestMode(false, i%8 == 0, true)
+			set := runAndCheckExpectations(t, e, spec, &cache, conclusive)
+			wantWarnings := expectedWarnings(e.Name)
 			for _, w := range set.Warnings {
 				if endsBeforeRejoin(spec) && strings.Contains(w, "under_replicated.time is only a lower bound") {
 					continue
 				}
-				if !slices.ContainsFunc(shows, func(words string) bool { return strings.Contains(w, words) }) {
+				if !slices.ContainsFunc(wantWarnings, func(fragment string) bool { return strings.Contains(w, fragment) }) {
 					t.Errorf("warning: %s", w)
 				}
 			}
-			if len(set.Warnings) < len(shows) {
-				t.Errorf("%d warnings, and it shows %q", len(set.Warnings), shows)
+			if len(set.Warnings) < len(wantWarnings) {
+				t.Errorf("%d warnings, and it shows %q", len(set.Warnings), wantWarnings)
 			}
-			if settled {
+			if conclusive {
 				checkVerdicts(t, spec, set)
 			}
 			checkBounds(t, spec, set)
@@ -119,35 +119,38 @@ func TestShippedScenarios(t *testing.T) {
 	}
 }
 
-// TestDeadFollowerDelaysConsumersUntilItIsFenced checks the last objective of follower-kill-acks-1 with its
-// exception: if the dead broker coordinated the group, a franz-go consumer may have to rejoin, which takes longer.
-// The objective cannot be corrected in the file, because kept measurements identify the scenario by its hash.
+// TestDeadFollowerDelaysConsumersUntilItIsFenced checks the last objective of follower-kill-acks-1,
+// with one exception: if the dead broker was the group coordinator, a franz-go consumer may have to
+// rejoin, which takes longer. The objective cannot be corrected in the file, because stored
+// measurements identify the scenario by its hash.
 func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	e, _ := scenarios.ByName("follower-kill-acks-1")
-	set := simulate(t, parsed(t, e.Name, e.Source, fmt.Sprintf("replications=%d", effort.Choose(0, 6, 200))), 1)
+	set := simulate(t, mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", effort.ByTestMode(0, 6, 200))), 1)
 	latency, _ := set.Metric("delivery.latency")
 	rebalances, _ := set.Metric("rebalances")
 	late := 0
-	for run, longest := range result.Observed(latency.Column("max")) {
+	for run, longest := range result.DropNaN(latency.Column("max")) {
 		if longest < 11 {
 			continue
 		}
-		if late++; result.Observed(rebalances.Column("value"))[run] == 0 {
+		if late++; result.DropNaN(rebalances.Column("value"))[run] == 0 {
 			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance", run+1, longest)
 		}
 	}
-	if late > set.Replications/3 { // the dead broker is the coordinator in one run of three
+	if late > set.Replications/3 { // the dead broker is the coordinator in one run out of three
 		t.Errorf("delivery took more than 11 s in %d of %d runs", late, set.Replications)
 	}
 }
 
-// quickDay takes a second where other days take up to twenty.
-const quickDay = "consumers-away"
+// shortFlowScenario is the flow-model scenario that runs with -short. It takes one second, where
+// others take up to twenty.
+const shortFlowScenario = "consumers-away"
 
-// cheaperThan is what stands for one of the scenarios that take longest; "": it is none of them.
-func cheaperThan(name string) string {
+// cheaperSubstitute describes what covers one of the slowest scenarios in a normal test run. It
+// returns "" for all other scenarios.
+func cheaperSubstitute(name string) string {
 	switch name {
 	case "viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year", "zones-lost-over-years",
 		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured", "commit-before-processing":
@@ -167,15 +170,15 @@ func cheaperThan(name string) string {
 // endsBeforeRejoin reports whether a scenario's load ends so soon after a broker returns that a run can end before
 // the broker is back in the ISR.
 func endsBeforeRejoin(spec *scenario.Spec) bool {
-	const rejoin = 20 * time.Second // to start, to register once the old session has expired, and to catch up
+	const rejoin = 20 * time.Second // time to start, register after the old session expires, and catch up
 	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		returnsLate := f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
-		return f.Kind.HitsServers() && (returnsLate || f.Process != nil) // a random fault can come at any time
+		return f.Kind.AffectsServers() && (returnsLate || f.Process != nil) // a random fault can occur at any time
 	})
 }
 
-// trapOf is what a scenario is warned of because it shows just that.
-func trapOf(name string) []string {
+// expectedWarnings returns fragments of the warnings that a scenario is designed to trigger.
+func expectedWarnings(name string) []string {
 	switch name {
 	case "stuck-below-the-partitions":
 		return []string{"stop growing", "KEDA kept group readers at 22 members"}
@@ -193,56 +196,56 @@ func trapOf(name string) []string {
 	return nil
 }
 
-// asExpected runs a scenario and holds it against what it expects: one replication must not
-// fail. Where that is to be settled there are six, the fewest that an interval can be given of, and
-// if they leave something open the scenario runs as it is shipped.
-func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenario.Spec, stock *impact.Stock, settled bool) *result.Set {
+// runAndCheckExpectations runs a scenario and checks that none of its expectations fails, using one
+// replication by default. If conclusive is set, it runs six, the fewest that give a confidence
+// interval, and reruns the scenario with all its replications if a verdict is still inconclusive.
+func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *scenario.Spec, cache *impact.Cache, conclusive bool) *result.Set {
 	t.Helper()
-	n := min(spec.Replications, effort.Choose(1, 1, spec.Replications))
-	if settled {
+	n := min(spec.Replications, effort.ByTestMode(1, 1, spec.Replications))
+	if conclusive {
 		n = max(n, min(spec.Replications, 6))
 	}
-	if plane, err := models.ChoosePlane(spec, "auto"); err == nil && plane != "batch" {
-		n = spec.Replications // they are drawn from the same incidents, and cost little
+	if model, err := models.ChooseModel(spec, "auto"); err == nil && model != "batch" {
+		n = spec.Replications // these replications share their incident samples and are cheap
 	}
-	set, err := models.Simulate(t.Context(), parsed(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)), models.Options{Workers: 1, Version: "test", Incidents: fewIncidents, Stock: stock})
+	set, err := models.Simulate(t.Context(), mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)), models.Options{Workers: 1, Version: "test", IncidentSamples: minIncidentSamples, Cache: cache})
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
-	verdicts := objectives.Expected(set, spec)
-	open := func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive }
-	if n < spec.Replications && settled && slices.ContainsFunc(verdicts, open) {
-		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // the others may be done by then
-		verdicts = objectives.Expected(set, spec)
+	verdicts := objectives.EvaluateExpectations(set, spec)
+	isInconclusive := func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive }
+	if n < spec.Replications && conclusive && slices.ContainsFunc(verdicts, isInconclusive) {
+		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // use all cores, since the other subtests may have finished
+		verdicts = objectives.EvaluateExpectations(set, spec)
 	}
 	for _, o := range verdicts {
-		if o.Verdict != result.Pass && (settled || !open(o)) {
+		if o.Verdict != result.Pass && (conclusive || !isInconclusive(o)) {
 			t.Errorf("%s: %s: %s", o.Verdict, o.Expression, o.Words)
 		}
 	}
 	return set
 }
 
-// fewIncidents are the fewest that a day simulates for a price.
-const fewIncidents = 12
+// minIncidentSamples is the lowest number of samples per incident that the flow model accepts.
+const minIncidentSamples = 12
 
-// checkVerdicts: whoever runs a scenario as it is shipped learns whether its objectives are met,
-// and none is green while it loses records.
+// checkVerdicts checks that the objectives of a scenario, as shipped, get a conclusive verdict, and
+// that they do not all pass while records are lost.
 func checkVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
-	const unanswered = 98
-	code := objectives.ExitCode(objectives.Judge(set, spec))
-	if code == unanswered && set.Replications < spec.Replications {
-		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // the others may be done by then
-		code = objectives.ExitCode(objectives.Judge(set, spec))
+	const exitInconclusive = 98
+	code := objectives.ExitCode(objectives.Evaluate(set, spec))
+	if code == exitInconclusive && set.Replications < spec.Replications {
+		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // use all cores, since the other subtests may have finished
+		code = objectives.ExitCode(objectives.Evaluate(set, spec))
 	}
-	if code == unanswered {
+	if code == exitInconclusive {
 		for _, o := range set.Objectives {
 			t.Logf("%s: %s: %s", o.Verdict, o.Expression, o.Words)
 		}
 		t.Errorf("%d replications do not settle its objectives", set.Replications)
 	}
-	if code != 0 || len(spec.Objectives) == 0 || set.Years != nil { // what a year may lose its objectives say
+	if code != 0 || len(spec.Objectives) == 0 || set.Years != nil { // yearly scenarios state their acceptable loss in their objectives
 		return
 	}
 	for _, name := range result.LostNames() {
@@ -252,18 +255,19 @@ func checkVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	}
 }
 
-// checkBounds holds every replication against what its faults can have cost, and its scenario can.
+// checkBounds checks every replication against the loss bound of its faults and the closed-form
+// bounds of its scenario.
 func checkBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
-	lost, most := valuesOf(t, set, "records.lost.acked"), valuesOf(t, set, "loss.bound.acked")
+	lost, bounds := metricValues(t, set, "records.lost.acked"), metricValues(t, set, "loss.bound.acked")
 	for i := range lost {
-		if lost[i] > most[i] {
-			t.Errorf("replication %d: %g acknowledged records are lost, and its faults can cost %g at most", i+1, lost[i], most[i])
+		if lost[i] > bounds[i] {
+			t.Errorf("replication %d: %g acknowledged records are lost, and its faults can cost %g at most", i+1, lost[i], bounds[i])
 		}
 	}
 	for _, b := range guarantee.Bounds(spec) {
-		for i, v := range valuesOf(t, set, b.Metric) {
-			if b.Exceeded(v) {
+		for i, v := range metricValues(t, set, b.Metric) {
+			if b.IsExceededBy(v) {
 				t.Errorf("replication %d: %s is %.6g, and the scenario's bound is %.6g: %+v", i+1, b.Metric, v, b.Value, b.Terms)
 			}
 		}

@@ -1,5 +1,5 @@
-// Package models runs scenarios: it picks the data plane, runs replications in
-// parallel and merges what they saw in replication order.
+// Package models runs scenarios. It chooses the batch, flow or yearly model, runs the replications
+// in parallel, and merges their results in replication order.
 package models
 
 import (
@@ -17,214 +17,222 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// Options are the choices of a run that are not part of the scenario.
+// Options holds the settings of a run that are not part of the scenario.
 type Options struct {
-	Plane    string                // "auto", "batch" or "flow"
-	Workers  int                   // replications at a time, at least 1
-	Version  string                // of this program, for the result
-	Progress func(done, total int) // called after each replication, from one goroutine at a time; may be nil
-	// Prices is told which incidents a day has simulated; may be nil.
-	Prices    func(what string, done, total int)
-	Incidents int // that a day simulates for each price; 0: as many as it takes by itself
-	// Stock is what the days of a command have simulated for prices, and share; nil: each its own.
-	Stock *Stock
-	// Studied is given what years are made of, to look into their incidents; may be nil.
-	Studied func(*YearStudy)
-	// More is shown the result when all replications are done, and says how many there shall be;
-	// what is not more ends the run. Nil: those of the scenario are enough. A day has as many
-	// incidents for each price then.
-	More func(done *result.Set) int
-	// Alerts is shown what Prometheus would have scraped of each replication, by several goroutines at a time, and
-	// says what became of the rules. Nil: nobody scrapes. Years have no scrapes.
-	Alerts func(context.Context, *scrape.Run) ([]result.Alert, error)
+	Plane    string                // model to use: "auto", "batch", "flow" or "years"
+	Workers  int                   // number of concurrent replications, at least 1
+	Version  string                // program version to record in the result
+	Progress func(done, total int) // called after each replication, never concurrently; may be nil
+	// SamplingProgress, if not nil, is called as incidents are simulated for the flow and yearly
+	// models.
+	SamplingProgress func(what string, done, total int)
+	IncidentSamples  int // samples per kind of incident; 0 selects the default
+	// Cache lets several simulations share their simulated incidents. If it is nil, each simulation
+	// has its own.
+	Cache *Cache
+	// OnYearStudy, if not nil, receives the study behind a result of the yearly model, so that its
+	// incidents can be inspected.
+	OnYearStudy func(*YearStudy)
+	// NextReplicationCount is called with the result once all replications are done, and returns
+	// the total number wanted. The run ends unless that is more than are done. The flow model then
+	// starts over with that many samples per kind of incident. If it is nil, the scenario's number
+	// of replications is run.
+	NextReplicationCount func(done *result.Set) int
+	// EvaluateAlerts evaluates alert rules on what Prometheus would have scraped from a
+	// replication. It is called concurrently. If it is nil, nothing is scraped. The yearly model
+	// has no scrapes.
+	EvaluateAlerts func(context.Context, *scrape.Run) ([]result.Alert, error)
 }
 
-// A Stock has what days have simulated for their prices.
-type Stock = impact.Stock
+// A Cache holds simulated incidents so that several simulations can reuse them.
+type Cache = impact.Cache
 
-// Simulate runs every replication of spec. The result does not depend on Workers.
-// When ctx ends early it returns what is done so far, in replication order and
-// marked partial, together with ctx's error.
+// Simulate runs every replication of spec. The result does not depend on Options.Workers. If ctx
+// ends early, Simulate returns the replications finished so far, in order and marked as partial,
+// together with the error of ctx.
 func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
-	name, err := ChoosePlane(spec, options.Plane)
+	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
 		return nil, err
 	}
 	if name == "years" {
 		return simulateYears(ctx, spec, options)
 	}
-	run, err := begin(spec, name, options)
+	run, err := newSimulation(spec, name, options)
 	if err != nil {
 		return nil, err
 	}
 	for total := spec.Replications; ; {
-		set, err := run.until(ctx, total)
-		if err != nil || options.More == nil {
+		set, err := run.runUpTo(ctx, total)
+		if err != nil || options.NextReplicationCount == nil {
 			return set, err
 		}
-		more := options.More(set)
-		if more <= total {
+		wanted := options.NextReplicationCount(set)
+		if wanted <= total {
 			return set, nil
 		}
-		total = more
-		if name == "flow" { // further runs would draw the same incidents again
-			options.Incidents = total
-			if run, err = begin(spec, name, options); err != nil {
+		total = wanted
+		if name == "flow" { // start over, or further runs would draw the same incidents again
+			options.IncidentSamples = total
+			if run, err = newSimulation(spec, name, options); err != nil {
 				return nil, err
 			}
 		}
 	}
 }
 
-// A simulation is what a scenario's replications are added to.
+// A simulation accumulates the replications of one scenario.
 type simulation struct {
-	plane   plane
+	model   preparedModel
 	options Options
 	builder *result.Builder
 	done    int
 }
 
-func begin(spec *scenario.Spec, name string, options Options) (*simulation, error) {
-	plane, err := newPlane(spec, name, options)
+func newSimulation(spec *scenario.Spec, name string, options Options) (*simulation, error) {
+	model, err := prepareModel(spec, name, options)
 	if err != nil {
 		return nil, err
 	}
-	builder := result.NewBuilder(plane.header(spec, name, options))
-	builder.Warn(spec)
-	return &simulation{plane: plane, options: options, builder: builder}, nil
+	builder := result.NewBuilder(model.header(spec, name, options))
+	builder.AddScenarioWarnings(spec)
+	return &simulation{model: model, options: options, builder: builder}, nil
 }
 
-func header(spec *scenario.Spec, plane string, options Options, grid result.Grid) result.Header {
+func newHeader(spec *scenario.Spec, model string, options Options, grid result.Grid) result.Header {
 	return result.Header{
-		Version: options.Version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name,
-		SpecSHA256: spec.SHA256, Seed: spec.Seed, Grid: grid, About: result.AboutSpec(spec),
-		Guarantees: guarantee.Of(spec),
+		Version: options.Version, Origin: result.Simulated, Plane: model, Scenario: spec.Name,
+		SpecSHA256: spec.SHA256, Seed: spec.Seed, Grid: grid, About: result.NewAbout(spec),
+		Guarantees: guarantee.ForScenario(spec),
 	}
 }
 
-// until runs what is missing of total replications, and returns the result of all.
-func (s *simulation) until(ctx context.Context, total int) (*result.Set, error) {
-	err := replicate(ctx, s.plane, s.done, total, s.options, s.builder.Add)
-	set := s.builder.SetBy(OnAllCores)
+// runUpTo runs further replications until total are done, and returns the result of all of them.
+func (s *simulation) runUpTo(ctx context.Context, total int) (*result.Set, error) {
+	err := runReplications(ctx, s.model, s.done, total, s.options, s.builder.Add)
+	set := s.builder.SetWith(ParallelFor)
 	s.done = set.Replications
 	set.Partial = set.Replications < total
-	set.Incidents = result.IncidentWords(s.plane.bought())
+	set.Incidents = result.DescribeIncidents(s.model.sampledIncidents())
 	return set, err
 }
 
-// A plane is a data plane with a scenario.
-type plane struct {
+// A preparedModel is the batch or flow model, set up for one scenario.
+type preparedModel struct {
 	grid           result.Grid
 	approximations []result.Approximation
-	// runner returns a function that runs replication number, for one goroutine.
-	runner func() func(ctx context.Context, number int) (result.Replication, error)
-	// bought is what a day has asked the truth model.
-	bought func() []result.Incident
+	// newRunFunc returns a function that runs a replication by number. Each goroutine needs its
+	// own.
+	newRunFunc func() func(ctx context.Context, number int) (result.Replication, error)
+	// sampledIncidents returns the incidents that the flow model has sampled from the batch model.
+	sampledIncidents func() []result.Incident
 }
 
-// header is that of a result of this plane.
-func (p *plane) header(spec *scenario.Spec, name string, options Options) result.Header {
-	h := header(spec, name, options, p.grid)
+// header returns the header of a result of this model.
+func (p *preparedModel) header(spec *scenario.Spec, name string, options Options) result.Header {
+	h := newHeader(spec, name, options, p.grid)
 	h.Approximations = p.approximations
 	return h
 }
 
-func newPlane(spec *scenario.Spec, name string, options Options) (plane, error) {
-	if options.Stock == nil {
-		options.Stock = &Stock{} // shared with the control runs
+func prepareModel(spec *scenario.Spec, name string, options Options) (preparedModel, error) {
+	if options.Cache == nil {
+		options.Cache = &Cache{} // shared with the control runs
 	}
-	faultless := newControl(spec, name, options)
+	runControl := newControlRunner(spec, name, options)
 	if name == "flow" {
-		market, day := newMarket(spec, options), flow.New(spec)
-		return plane{
-			grid: day.Grid(), approximations: day.Approximations(),
-			runner: func() func(context.Context, int) (result.Replication, error) {
-				return watched(day.NewRunner(market), faultless, &options)
+		sampler, flowModel := newSampler(spec, options), flow.New(spec)
+		return preparedModel{
+			grid: flowModel.Grid(), approximations: flowModel.Approximations(),
+			newRunFunc: func() func(context.Context, int) (result.Replication, error) {
+				return withAlerts(flowModel.NewRunner(sampler), runControl, &options)
 			},
-			bought: market.Bought,
+			sampledIncidents: sampler.SampledIncidents,
 		}, nil
 	}
 	p, err := batch.New(spec)
 	if err != nil {
-		return plane{}, err
+		return preparedModel{}, err
 	}
-	return plane{
+	return preparedModel{
 		grid: p.Grid(),
-		runner: func() func(context.Context, int) (result.Replication, error) {
-			return watched(p.NewRunner(), faultless, &options)
+		newRunFunc: func() func(context.Context, int) (result.Replication, error) {
+			return withAlerts(p.NewRunner(), runControl, &options)
 		},
-		bought: func() []result.Incident { return nil },
+		sampledIncidents: func() []result.Incident { return nil },
 	}, nil
 }
 
-// A runner runs replications on a plane.
+// A runner runs replications in the batch or flow model.
 type runner interface {
 	Run(ctx context.Context, number int) (result.Replication, error)
-	Scraped(ctx context.Context, number int) (result.Replication, *scrape.Run, error)
+	RunWithScrapes(ctx context.Context, number int) (result.Replication, *scrape.Run, error)
 }
 
-// watched runs replications with their alerts, if somebody asks for them.
-func watched(r runner, faultless control, options *Options) func(context.Context, int) (result.Replication, error) {
-	if options.Alerts == nil {
+// withAlerts returns a function that runs a replication and, if Options.EvaluateAlerts is set,
+// evaluates its alerts.
+func withAlerts(r runner, runControl controlRunner, options *Options) func(context.Context, int) (result.Replication, error) {
+	if options.EvaluateAlerts == nil {
 		return r.Run
 	}
 	return func(ctx context.Context, number int) (result.Replication, error) {
 		out, scrapes, err := runScraped(ctx, r, number)
 		if err == nil {
-			scrapes.WithoutFaults = func(ctx context.Context) (*scrape.Run, error) { return faultless(ctx, number) }
-			out.Alerts, err = options.Alerts(ctx, scrapes)
+			scrapes.WithoutFaults = func(ctx context.Context) (*scrape.Run, error) { return runControl(ctx, number) }
+			out.Alerts, err = options.EvaluateAlerts(ctx, scrapes)
 		}
 		return out, err
 	}
 }
 
-// newMarket is where the runs of a day buy their prices.
-func newMarket(spec *scenario.Spec, options Options) *impact.Market {
-	return impact.NewMarket(spec, impact.Options{
-		Workers: options.Workers, Incidents: options.Incidents, Progress: options.Prices, Stock: options.Stock,
+// newSampler returns the incident sampler that all flow-model runs of spec share.
+func newSampler(spec *scenario.Spec, options Options) *impact.Sampler {
+	return impact.NewSampler(spec, impact.Options{
+		Workers: options.Workers, SampleCount: options.IncidentSamples, Progress: options.SamplingProgress, Cache: options.Cache,
 	})
 }
 
-// OnAllCores spreads work that is no run over the processors.
-func OnAllCores(n int, do func(i int)) {
+// ParallelFor calls do for each i from 0 to n-1, using up to GOMAXPROCS goroutines, and waits for
+// all calls to finish.
+func ParallelFor(n int, do func(i int)) {
 	var next atomic.Int64
-	var team bug.WaitGroup
+	var wg bug.WaitGroup
 	for range min(n, runtime.GOMAXPROCS(0)) {
-		team.Go(func() {
+		wg.Go(func() {
 			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
 				do(i)
 			}
 		})
 	}
-	team.Wait()
+	wg.Wait()
 }
 
-// An outcome is what came of one replication.
-type outcome struct {
+// A replicationOutcome is the result or the error of one replication.
+type replicationOutcome struct {
 	number      int
 	replication result.Replication
 	err         error
 }
 
-// heldEach is how many replications a worker may be ahead of the first that is not done.
-const heldEach = 2
+// maxPendingPerWorker limits how many replications per worker may be started but not yet collected.
+const maxPendingPerWorker = 2
 
-// replicate runs replications first..total-1 on the workers and gives them to add
-// in order. A replication waits for its turn to be added, so that at most
-// a few per worker are held. The first failure, in replication order, ends the
-// run. When ctx ends, replicate returns at once; workers end when they look at it.
-func replicate(ctx context.Context, plane plane, first, total int, options Options, add func(result.Replication) error) error {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
+// runReplications runs replications first..total-1 on the workers and passes them to add in order.
+// A finished replication waits for its predecessors, and only a few per worker are held in memory.
+// The first failure in replication order ends the run. When ctx ends, runReplications returns at
+// once, and the workers stop when they next check ctx.
+func runReplications(ctx context.Context, model preparedModel, first, total int, options Options, add func(result.Replication) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	workers := max(1, min(options.Workers, total-first))
 	numbers := make(chan int)
-	ahead := make(chan struct{}, heldEach*workers) // replications begun and not yet added
-	outcomes := make(chan outcome, cap(ahead))     // has room for all of them
+	pendingSlots := make(chan struct{}, maxPendingPerWorker*workers) // one token per replication started but not yet added
+	outcomes := make(chan replicationOutcome, cap(pendingSlots))     // large enough that workers never block
 	go func() {
 		defer close(numbers)
 		for i := first; i < total; i++ {
 			select {
-			case ahead <- struct{}{}:
+			case pendingSlots <- struct{}{}:
 			case <-ctx.Done():
 				return
 			}
@@ -237,9 +245,9 @@ func replicate(ctx context.Context, plane plane, first, total int, options Optio
 	}()
 	for range workers {
 		go func() {
-			run := plane.runner()
+			run := model.newRunFunc()
 			for i := range numbers {
-				o := outcome{number: i}
+				o := replicationOutcome{number: i}
 				o.err = bug.Catch(func() (err error) {
 					o.replication, err = run(ctx, i)
 					return err
@@ -248,36 +256,36 @@ func replicate(ctx context.Context, plane plane, first, total int, options Optio
 			}
 		}()
 	}
-	c := collector{add: add, ahead: ahead, total: total, progress: options.Progress, held: map[int]outcome{}, next: first}
-	for c.next < total {
+	c := orderedCollector{add: add, pendingSlots: pendingSlots, total: total, progress: options.Progress, waiting: map[int]replicationOutcome{}, nextNumber: first}
+	for c.nextNumber < total {
 		select {
 		case o := <-outcomes:
-			if err := c.take(o); err != nil {
+			if err := c.collect(o); err != nil {
 				return err
 			}
 		case <-ctx.Done():
-			return c.takeReady(ctx, outcomes)
+			return c.collectFinished(ctx, outcomes)
 		}
 	}
 	return nil
 }
 
-// A collector adds outcomes in replication order.
-type collector struct {
-	add      func(result.Replication) error
-	ahead    <-chan struct{}
-	total    int
-	progress func(done, total int)
-	held     map[int]outcome // that wait for others
-	next     int
+// An orderedCollector passes replications to add in order of their numbers.
+type orderedCollector struct {
+	add          func(result.Replication) error
+	pendingSlots <-chan struct{}
+	total        int
+	progress     func(done, total int)
+	waiting      map[int]replicationOutcome // outcomes that wait for an earlier replication
+	nextNumber   int
 }
 
-// take adds an outcome, and those that waited for it.
-func (c *collector) take(o outcome) error {
-	c.held[o.number] = o
+// collect stores an outcome and adds all replications that are now next in order.
+func (c *orderedCollector) collect(o replicationOutcome) error {
+	c.waiting[o.number] = o
 	for {
-		o, there := c.held[c.next]
-		if !there {
+		o, ok := c.waiting[c.nextNumber]
+		if !ok {
 			return nil
 		}
 		if o.err != nil {
@@ -286,21 +294,22 @@ func (c *collector) take(o outcome) error {
 		if err := c.add(o.replication); err != nil {
 			return err
 		}
-		delete(c.held, c.next)
-		<-c.ahead
-		c.next++
+		delete(c.waiting, c.nextNumber)
+		<-c.pendingSlots
+		c.nextNumber++
 		if c.progress != nil {
-			c.progress(c.next, c.total)
+			c.progress(c.nextNumber, c.total)
 		}
 	}
 }
 
-// takeReady adds what is done when ctx has ended, and returns ctx's error.
-func (c *collector) takeReady(ctx context.Context, outcomes <-chan outcome) error {
+// collectFinished adds the replications that had already finished when ctx ended, and returns the
+// error of ctx.
+func (c *orderedCollector) collectFinished(ctx context.Context, outcomes <-chan replicationOutcome) error {
 	for {
 		select {
 		case o := <-outcomes:
-			if err := c.take(o); err != nil {
+			if err := c.collect(o); err != nil {
 				return err
 			}
 		default:

@@ -11,38 +11,39 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 )
 
-// TestAStopLeavesWhatIsDone: the replications that were added before it, and no others.
-func TestAStopLeavesWhatIsDone(t *testing.T) {
-	effort.Slow(t)
+// TestCancellationReturnsFinishedReplications checks that a canceled run returns a partial result
+// with only the replications that were completed.
+func TestCancellationReturnsFinishedReplications(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	set, err := models.Simulate(ctx, embedded(t, "healthy-500", "replications=100"), models.Options{Workers: 2, Progress: func(done, _ int) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	set, err := models.Simulate(ctx, loadEmbedded(t, "healthy-500", "replications=100"), models.Options{Workers: 2, Progress: func(done, _ int) {
 		if done == 3 {
-			stop()
+			cancel()
 		}
 	}})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("the run ends with %v", err)
 	}
-	// Two workers have begun no more than two replications each beyond those.
+	// Each of the two workers can have started at most two replications beyond the first three.
 	if !set.Partial || set.Replications < 3 || set.Replications > 3+4 {
 		t.Errorf("%d replications are there, partial: %v", set.Replications, set.Partial)
 	}
 }
 
-// TestALargeReplicationStopsSoon: within as many events as take a moment, also where one
-// takes long.
-func TestALargeReplicationStopsSoon(t *testing.T) {
+// TestCanceledReplicationStopsPromptly checks that even a large replication stops within a few
+// events of its cancellation.
+func TestCanceledReplicationStopsPromptly(t *testing.T) {
 	t.Parallel()
-	plane, err := batch.New(parsed(t, "members", []byte(large.Members(100))))
+	model, err := batch.New(mustParse(t, "members", []byte(large.ManyMembers(100))))
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithCancel(t.Context())
-	stop()
-	runner := plane.NewRunner()
-	if _, err := runner.Run(ctx, 0); !errors.Is(err, context.Canceled) || runner.Events() > 100 {
-		t.Errorf("a stopped replication ends after %d events with %v", runner.Events(), err)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	runner := model.NewRunner()
+	if _, err := runner.Run(ctx, 0); !errors.Is(err, context.Canceled) || runner.EventCount() > 100 {
+		t.Errorf("a stopped replication ends after %d events with %v", runner.EventCount(), err)
 	}
 }

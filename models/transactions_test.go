@@ -10,10 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// TestTransactionTimeoutInBothModels compares the share of records that aborts take, and the lag that open
-// transactions cause, between the batch model and the flow model.
+// TestTransactionTimeoutInBothModels compares the share of records lost to aborted transactions,
+// and the lag that open transactions cause, between the batch model and the flow model.
 func TestTransactionTimeoutInBothModels(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	const source = `scenario: timeouts
 duration: 40 min
 drain: 3 min
@@ -44,21 +44,21 @@ consumers:
 				t.Fatal(problems)
 			}
 			var lags []float64
-			for _, plane := range []string{"batch", "flow"} {
-				set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: plane})
+			for _, model := range []string{"batch", "flow"} {
+				set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: model})
 				if err != nil {
 					t.Fatal(err)
 				}
 				value := func(name, column string) float64 {
 					m, found := set.Metric(name)
 					if !found {
-						t.Fatalf("%s: no metric %s", plane, name)
+						t.Fatalf("%s: no metric %s", model, name)
 					}
 					return m.Column(column)[0]
 				}
-				// The first and the last of about 36 transactions may each go either way.
+				// The first and the last of about 36 transactions may each either commit or abort.
 				if lost := value("records.lost.expired", "value") / value("records.generated", "value"); math.Abs(lost-x.lost) > 2.0/36 {
-					t.Errorf("%s: %.3f of the records are lost, want %.3f", plane, lost, x.lost)
+					t.Errorf("%s: %.3f of the records are lost, want %.3f", model, lost, x.lost)
 				}
 				lags = append(lags, value("lag.time", "max"))
 			}

@@ -12,25 +12,29 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// yearIncidents is how many incidents of each kind years are made of, where nobody asks for more.
-const yearIncidents = 12
+// defaultSamplesPerClass is how many incidents of each class the yearly model simulates unless more
+// are requested.
+const defaultSamplesPerClass = 12
 
-// rareIncidents is how many times each of those is simulated that are several failures at a time.
-const rareIncidents = 2
+// multiFaultSampleCount is how many times the batch model simulates each incident that has several
+// faults.
+const multiFaultSampleCount = 2
 
-// mostIncidents is how many there are at most, whoever asks.
-const mostIncidents = 200
+// maxSamplesPerClass is the number of samples per class at which the yearly model stops doubling
+// them.
+const maxSamplesPerClass = 200
 
-// leastYears is the shortest duration that is taken for years by itself.
-const leastYears = 30 * 24 * time.Hour
+// minYearlyDuration is the shortest duration for which the yearly model is chosen automatically.
+const minYearlyDuration = 30 * 24 * time.Hour
 
-// spansYears says whether a scenario asks what chance does in the long run.
-func spansYears(spec *scenario.Spec) bool {
-	return spec.Duration >= leastYears && slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
+// needsYearlyModel reports whether a scenario has random faults and lasts at least
+// minYearlyDuration.
+func needsYearlyModel(spec *scenario.Spec) bool {
+	return spec.Duration >= minYearlyDuration && slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
 }
 
-// cannotYears says why a scenario cannot be summed over years.
-func cannotYears(spec *scenario.Spec) error {
+// checkYearlySupport returns an error if the yearly model cannot run spec.
+func checkYearlySupport(spec *scenario.Spec) error {
 	if len(spec.Services) > 0 {
 		return fmt.Errorf("%s: not yet supported: years with services; leave them out, or simulate some days with --plane flow", spec.Source)
 	}
@@ -43,39 +47,41 @@ func cannotYears(spec *scenario.Spec) error {
 			return fmt.Errorf("%s:%d: over years what fails comes back, and this fault does not say when; write a duration, as in duration: 1 h", spec.Source, f.Line)
 		}
 	}
-	if spec.DisksHaveSize() || spec.MovesData() {
+	if spec.HasDiskCapacityLimit() || spec.HasReplicaMoves() {
 		return fmt.Errorf("%s: years know neither disks that fill nor an operator that replaces brokers; leave disk and replace_after out, or simulate a day", spec.Source)
 	}
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].GroupsStart() { // no incident adds to what it never reads
+		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // a group that never consumes gives no baseline for incidents
 			return fmt.Errorf("%s: group %s never starts, and reads nothing for years; set offsets.topic.replication.factor: %d in the cluster's config, or leave the group out",
 				spec.Source, g.Name, len(spec.Clusters[g.Cluster].Brokers))
 		}
 	}
-	return cannotFlow(spec)
+	return checkFlowSupport(spec)
 }
 
-// simulateYears sums a scenario over incidents, and draws each of its replications from them.
+// simulateYears runs the yearly model, doubling the samples per class while
+// Options.NextReplicationCount asks for more precision.
 func simulateYears(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
-	for incidents := max(yearIncidents, options.Incidents); ; incidents *= 2 {
-		set, err := sumYears(ctx, spec, options, incidents)
-		if err != nil || options.More == nil || options.More(set) <= set.Replications || incidents >= mostIncidents {
+	for sampleCount := max(defaultSamplesPerClass, options.IncidentSamples); ; sampleCount *= 2 {
+		set, err := simulateYearsWithSamples(ctx, spec, options, sampleCount)
+		if err != nil || options.NextReplicationCount == nil || options.NextReplicationCount(set) <= set.Replications || sampleCount >= maxSamplesPerClass {
 			return set, err
 		}
 	}
 }
 
-// sumYears does so with as many incidents of each kind.
-func sumYears(ctx context.Context, spec *scenario.Spec, options Options, incidents int) (*result.Set, error) {
-	study, err := studyYears(ctx, spec, options, incidents, nil)
+// simulateYearsWithSamples runs the yearly model with the given number of samples per class, and
+// draws each replication from those samples.
+func simulateYearsWithSamples(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int) (*result.Set, error) {
+	study, err := newYearStudy(ctx, spec, options, sampleCount, nil)
 	if err != nil {
 		return nil, err
 	}
-	if options.Studied != nil {
-		options.Studied(&YearStudy{study})
+	if options.OnYearStudy != nil {
+		options.OnYearStudy(&YearStudy{study})
 	}
-	builder := result.NewBuilder(header(spec, "years", options, result.Grid{}))
-	builder.Warn(spec)
+	builder := result.NewBuilder(newHeader(spec, "years", options, result.Grid{}))
+	builder.AddScenarioWarnings(spec)
 	for i := range spec.Replications {
 		if err := builder.Add(study.Run(i)); err != nil {
 			return nil, err
@@ -84,41 +90,41 @@ func sumYears(ctx context.Context, spec *scenario.Spec, options Options, inciden
 			options.Progress(i+1, spec.Replications)
 		}
 	}
-	set := builder.SetBy(OnAllCores)
-	study.Tell(set)
+	set := builder.SetWith(ParallelFor)
+	study.SetExpectedValues(set)
 	set.Years = study.Report()
-	set.Warnings = append(set.Warnings, study.Doubts()...)
-	return set, addCases(ctx, set.Years, study, spec, options, incidents)
+	set.Warnings = append(set.Warnings, study.Warnings()...)
+	return set, addSensitivityCases(ctx, set.Years, study, spec, options, sampleCount)
 }
 
-func studyYears(ctx context.Context, spec *scenario.Spec, options Options, incidents int, like *years.Study) (*years.Study, error) {
-	market := func(incidents int) *impact.Market {
-		return impact.NewMarket(spec, impact.Options{
-			Workers: options.Workers, Incidents: incidents, Progress: options.Prices, Stock: options.Stock, Roughly: true,
+func newYearStudy(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int, base *years.Study) (*years.Study, error) {
+	samplerWith := func(sampleCount int) *impact.Sampler {
+		return impact.NewSampler(spec, impact.Options{
+			Workers: options.Workers, SampleCount: sampleCount, Progress: options.SamplingProgress, Cache: options.Cache, Approximate: true,
 		})
 	}
-	return years.New(ctx, spec, years.Options{Market: market(incidents), Rare: market(rareIncidents), Fine: market(years.Finely * incidents), Incidents: incidents, Each: OnAllCores, Like: like, Progress: options.Prices})
+	return years.New(ctx, spec, years.Options{Sampler: samplerWith(sampleCount), MultiFaultSampler: samplerWith(multiFaultSampleCount), FineSampler: samplerWith(years.FineSampleFactor * sampleCount), SamplesPerClass: sampleCount, ParallelFor: ParallelFor, BaseStudy: base, Progress: options.SamplingProgress})
 }
 
-// addCases adds what would be with other rates of failures, and without mistakes of people.
-func addCases(ctx context.Context, y *result.Years, study *years.Study, spec *scenario.Spec, options Options, incidents int) error {
+// addSensitivityCases adds the durability at other failure rates, and without human error, to y.
+func addSensitivityCases(ctx context.Context, y *result.YearlyResult, study *years.Study, spec *scenario.Spec, options Options, sampleCount int) error {
 	if spec.HasFleet() {
 		for _, x := range []struct {
 			name  string
-			rates scenario.Rates
+			rates scenario.FailureRateLevel
 		}{{"low rates of failures", scenario.LowRates}, {"likely rates", scenario.LikelyRates}, {"high rates", scenario.HighRates}} {
 			other := study
-			if at := spec.AtRates(x.rates); at != spec {
+			if variant := spec.WithFailureRates(x.rates); variant != spec {
 				var err error
-				if other, err = studyYears(ctx, at, options, incidents, study); err != nil {
+				if other, err = newYearStudy(ctx, variant, options, sampleCount, study); err != nil {
 					return err
 				}
 			}
-			y.Cases = append(y.Cases, other.Case(x.name))
+			y.Cases = append(y.Cases, other.DurabilityCase(x.name))
 		}
 	}
-	if other := study.WithoutPeople(); other != nil {
-		y.Cases = append(y.Cases, other.Case("without mistakes of people"))
+	if other := study.WithoutHumanError(); other != nil {
+		y.Cases = append(y.Cases, other.DurabilityCase("without mistakes of people"))
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const disksDie = `scenario: disks-die
+const diskFailureScenario = `scenario: disks-die
 duration: 8760 h
 replications: 20
 cluster: {brokers: 3, controllers: 3, racks: 3, hardware: i3en.2xlarge}
@@ -20,7 +20,7 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 100 B, config: {acks: a
 faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: disk_loss, duration: {exponential: 1 h}}]
 `
 
-func overYears(t *testing.T, text string, overrides ...scenario.Override) *result.Set {
+func runYearlyModel(t *testing.T, text string, overrides ...scenario.Override) *result.Set {
 	t.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), overrides)
 	if len(problems) > 0 {
@@ -36,21 +36,23 @@ func overYears(t *testing.T, text string, overrides ...scenario.Override) *resul
 	return set
 }
 
-// TestDisksThatDie: three copies whose disks die every 1,000 h and are replaced after an hour are all
-// gone at once with a probability of 2.618337705e-5 a year (the chain of how many are away, solved
-// exactly). A topic that nobody reads loses then what it keeps for seven days: 10/s × 604,800 s.
-func TestDisksThatDie(t *testing.T) {
-	effort.Slow(t)
+// TestYearlyDiskLossMatchesMarkovChain uses three replicas whose disks fail every 1,000 h and are
+// replaced after an hour. The exact solution of the Markov chain gives a probability of
+// 2.618337705e-5 per year that all three are down at once. A topic without consumers then loses its
+// seven days of retained records: 10/s × 604,800 s.
+func TestYearlyDiskLossMatchesMarkovChain(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	const exact, kept = 2.618337705e-5, 6_048_000
-	set := overYears(t, disksDie)
+	const exact, retainedRecords = 2.618337705e-5, 6_048_000
+	set := runYearlyModel(t, diskFailureScenario)
 	loss, _ := set.Metric("loss.probability")
 	if loss.CI95.Low > exact || loss.CI95.High < exact || math.Abs(loss.Mean/exact-1) > 0.02 {
 		t.Errorf("any loss: %g (%g … %g), want %g", loss.Mean, loss.CI95.Low, loss.CI95.High, exact)
 	}
-	// Within a tenth: four simulated incidents of which each tells the rate of loss from some 30 records.
-	if lost, _ := set.Metric("records.lost.acked"); math.Abs(lost.Mean/(exact*kept)-1) > 0.1 {
-		t.Errorf("%g records lost a year, want %g", lost.Mean, exact*kept)
+	// Allow 10 %, because each of the four simulated incidents estimates the loss rate from about
+	// 30 records.
+	if lost, _ := set.Metric("records.lost.acked"); math.Abs(lost.Mean/(exact*retainedRecords)-1) > 0.1 {
+		t.Errorf("%g records lost a year, want %g", lost.Mean, exact*retainedRecords)
 	}
 	if len(set.Years.Parts) == 0 || set.Years.Sets != 1 {
 		t.Errorf("made of %+v", set.Years)

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// Default is the scenario that runs when none is named.
+// Default is the name of the scenario that runs when the user names none.
 const Default = "leader-crash-acks-1"
 
 //go:embed seeds services verify capacity autoscaling operations tenants durability
@@ -20,18 +20,19 @@ var embeddedFiles embed.FS
 //go:embed starter.yaml
 var starter []byte
 
-// Starter is a commented scenario to begin one's own with.
+// Starter returns a commented scenario that users can take as a template for their own.
 func Starter() []byte { return slices.Clone(starter) }
 
-// An EmbeddedScenario is a scenario file within the program.
+// An EmbeddedScenario is a scenario file that is compiled into the program.
 type EmbeddedScenario struct {
-	Name     string // of the file, without .yaml
+	Name     string // file name without .yaml
 	Folder   string // seeds, services, verify, capacity, autoscaling, operations, tenants or durability
-	Question string // that it answers, one of Questions
+	Question string // the question that the scenario answers; one of Questions
 	Source   []byte
 }
 
-// Description is what the scenario says of itself. It alone is read: a list of all scenarios is there at once.
+// Description returns the value of the scenario's description key. It parses only that key, so that
+// listing all scenarios is fast.
 func (e *EmbeddedScenario) Description() string {
 	key := regexp.MustCompile(`(?m)^description:.*\n([ \t].*\n|\n)*`).Find(e.Source)
 	if root, _ := yamltree.Read(key, false); root.Get("description") != nil {
@@ -40,12 +41,12 @@ func (e *EmbeddedScenario) Description() string {
 	return ""
 }
 
-// embeddedFolders are the folders in the order in which they are listed.
+// embeddedFolders returns the folders of embedded scenarios in listing order.
 func embeddedFolders() []string {
 	return []string{"seeds", "services", "verify", "capacity", "autoscaling", "operations", "tenants", "durability"}
 }
 
-// Embedded is every scenario within the program, by folder, then by name.
+// Embedded returns all embedded scenarios, sorted by folder and then by name.
 func Embedded() []EmbeddedScenario {
 	var all []EmbeddedScenario
 	for _, folder := range embeddedFolders() {
@@ -65,16 +66,18 @@ func Embedded() []EmbeddedScenario {
 			}
 			inFolder = append(inFolder, EmbeddedScenario{Name: name, Folder: folder, Question: questionOf(folder, source), Source: source})
 		}
-		// Files are sorted with their .yaml, before which a hyphen comes.
+		// ReadDir sorts by file name including ".yaml", which puts "a-b" before "a". Sort by
+		// scenario name instead.
 		slices.SortFunc(inFolder, func(a, b EmbeddedScenario) int { return strings.Compare(a.Name, b.Name) })
 		all = append(all, inFolder...)
 	}
 	return all
 }
 
-// Suites are sets of scenarios of verify: short stands for all franz-go ones where time is
-// short (a mechanism each, 35 s at most, one controller and at most three consumers beside
-// three brokers), java has all whose clients are Java's, and all has everything.
+// Suites returns the named sets of scenarios in the verify folder. The suite "short" is a quick
+// substitute for all franz-go scenarios: one mechanism per scenario, at most 35 s, with one
+// controller, three brokers and at most three consumers. The suite "java" has all scenarios with
+// Java clients, and "all" has every scenario.
 func Suites() map[string][]string {
 	suites := map[string][]string{"short": {
 		"follower-kill-acks-all",
@@ -95,9 +98,9 @@ func Suites() map[string][]string {
 	return suites
 }
 
-// Nearest is the name of the embedded scenario that somebody who wrote name is likely to mean; "" for
-// none.
-func Nearest(name string) string {
+// SuggestName returns the name of the embedded scenario that a misspelled name most likely refers
+// to, or "" if none is close.
+func SuggestName(name string) string {
 	var all []string
 	for _, e := range Embedded() {
 		all = append(all, e.Name)
@@ -105,7 +108,7 @@ func Nearest(name string) string {
 	return diag.Suggest(name, all)
 }
 
-// ByName finds an embedded scenario.
+// ByName returns the embedded scenario with the given name and reports whether it exists.
 func ByName(name string) (EmbeddedScenario, bool) {
 	for _, e := range Embedded() {
 		if e.Name == name {

@@ -14,13 +14,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// TestEveryScenarioAnswersAQuestion: each scenario stands under one of the questions of
-// the list, and no question is without an answer.
+// Each scenario must be listed under one of Questions, and each question must have a scenario.
 func TestEveryScenarioAnswersAQuestion(t *testing.T) {
 	unanswered := Questions()
 	for _, e := range Embedded() {
 		if !slices.Contains(Questions(), e.Question) {
-			t.Errorf("%s/%s.yaml: the first line must be %q and one of %q", e.Folder, e.Name, questionMark, Questions())
+			t.Errorf("%s/%s.yaml: the first line must be %q and one of %q", e.Folder, e.Name, questionPrefix, Questions())
 		}
 		unanswered = slices.DeleteFunc(unanswered, func(q string) bool { return q == e.Question })
 	}
@@ -39,8 +38,8 @@ func TestEveryScenarioAnswersAQuestion(t *testing.T) {
 	}
 }
 
-// TestDescriptionsAreReadAlone: what a scenario says of itself is the same whether the rest of it is read or not.
-func TestDescriptionsAreReadAlone(t *testing.T) {
+// Parsing only the description key must give the same text as parsing the whole scenario.
+func TestDescriptionMatchesFullParse(t *testing.T) {
 	folded := EmbeddedScenario{Source: []byte("scenario: a\ndescription: >-\n  One line,\n\n  and another.\nduration: 1 s\n")}
 	for _, e := range append(Embedded(), folded) {
 		root, _ := yamltree.Read(e.Source, false)
@@ -50,9 +49,8 @@ func TestDescriptionsAreReadAlone(t *testing.T) {
 	}
 }
 
-// TestReadmesNameTheirScenarios: the table of a folder has a row for each of its
-// scenarios, and none for others.
-func TestReadmesNameTheirScenarios(t *testing.T) {
+// The table in a folder's README must have exactly one row for each scenario in the folder.
+func TestFolderReadmesListTheirScenarios(t *testing.T) {
 	row := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|")
 	for _, folder := range embeddedFolders() {
 		readme, err := os.ReadFile(filepath.Join(folder, "README.md"))
@@ -75,10 +73,9 @@ func TestReadmesNameTheirScenarios(t *testing.T) {
 	}
 }
 
-// TestSuggestionsCanBeTried: what the comments of a scenario suggest to try with --set
-// is something that this scenario takes.
-func TestSuggestionsCanBeTried(t *testing.T) {
-	effort.Slow(t)
+// Each --set override that a scenario's comments suggest must be valid for that scenario.
+func TestOverridesSuggestedInCommentsAreValid(t *testing.T) {
+	effort.SkipIfShort(t)
 	suggestion := regexp.MustCompile(`--set ([^\s"]+"[^"]*"|\S+)`)
 	for _, e := range Embedded() {
 		for line := range strings.Lines(string(e.Source)) {
@@ -96,41 +93,40 @@ func TestSuggestionsCanBeTried(t *testing.T) {
 					t.Errorf("%s suggests %s:\n%s", e.Name, match[1], parse.RenderProblems(e.Source, problems))
 					continue
 				}
-				if lacking := spec.Unrunnable(); len(lacking) > 0 {
-					t.Errorf("%s suggests %s, which cannot run: %s", e.Name, match[1], lacking[0].Message)
+				if unsupported := spec.BlockingProblems(); len(unsupported) > 0 {
+					t.Errorf("%s suggests %s, which cannot run: %s", e.Name, match[1], unsupported[0].Message)
 				}
 			}
 		}
 	}
 }
 
-// TestPairsDifferInWhatTheySay: scenarios that are meant to be compared have the same
-// seed and the same names, from which all random numbers follow, and the same cluster,
-// faults and load; so what differs in their results comes from what differs in the
-// publishers, the keys, or the pause.
-func TestPairsDifferInWhatTheySay(t *testing.T) {
+// Scenarios that are meant to be compared must have the same seed and names, which determine all
+// random numbers, and the same cluster, faults and load. Any difference in their results is then
+// caused by the producers, the keys or the length of the pause.
+func TestPairedScenariosDifferOnlyInIntendedKeys(t *testing.T) {
 	for _, pair := range []struct {
-		a, b string
-		may  []string // beginnings of lines that may differ
+		a, b            string
+		allowedPrefixes []string // prefixes of the lines that may differ
 	}{
 		{"netflix-incident", "netflix-incident-cured", []string{"partitioner:", "config: {acks:"}},
 		{"hot-partition-keyed", "hot-partition-spread", []string{"keys:"}},
 		{"leader-pause-15s", "leader-pause-5s", []string{"duration:", "replications:", "- {at: 20 s, kind: broker_pause"}},
 	} {
-		differs := func(line string) bool {
-			return slices.ContainsFunc(append(pair.may, "scenario:", "description:"), func(begin string) bool {
-				return strings.HasPrefix(line, begin)
+		mayDiffer := func(line string) bool {
+			return slices.ContainsFunc(append(pair.allowedPrefixes, "scenario:", "description:"), func(prefix string) bool {
+				return strings.HasPrefix(line, prefix)
 			})
 		}
-		if a, b := skeleton(t, pair.a, differs), skeleton(t, pair.b, differs); a != b {
+		if a, b := normalizedSource(t, pair.a, mayDiffer), normalizedSource(t, pair.b, mayDiffer); a != b {
 			t.Errorf("%s and %s differ in more than they may:\n%s\nagainst\n%s", pair.a, pair.b, a, b)
 		}
 	}
 }
 
-// skeleton is a scenario up to its objectives, without comments and without the lines
-// that differ accepts.
-func skeleton(t *testing.T, name string, differs func(line string) bool) string {
+// normalizedSource returns the text of a scenario up to its objectives, without comments and
+// without the lines for which mayDiffer returns true.
+func normalizedSource(t *testing.T, name string, mayDiffer func(line string) bool) string {
 	t.Helper()
 	e, ok := ByName(name)
 	if !ok {
@@ -140,7 +136,7 @@ func skeleton(t *testing.T, name string, differs func(line string) bool) string 
 	var kept strings.Builder
 	for line := range strings.Lines(body) {
 		line, _, _ = strings.Cut(line, "#")
-		if line = strings.TrimSpace(line); line != "" && !differs(line) {
+		if line = strings.TrimSpace(line); line != "" && !mayDiffer(line) {
 			fmt.Fprintln(&kept, line)
 		}
 	}
@@ -157,17 +153,17 @@ func TestDefaultScenarioCanRun(t *testing.T) {
 	}
 }
 
-// mustParse parses a good scenario.
+// mustParse parses a scenario and fails the test if it is invalid.
 func mustParse(t *testing.T, source string, set ...string) *Spec {
 	t.Helper()
-	spec, problems := Parse("test.yaml", []byte(source), overrides(t, set...))
+	spec, problems := Parse("test.yaml", []byte(source), mustParseOverrides(t, set...))
 	if len(problems) > 0 {
 		t.Fatalf("Parse finds problems:\n%s", parse.RenderProblems([]byte(source), problems))
 	}
 	return spec
 }
 
-func overrides(t *testing.T, set ...string) []Override {
+func mustParseOverrides(t *testing.T, set ...string) []Override {
 	t.Helper()
 	var all []Override
 	for _, text := range set {

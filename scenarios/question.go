@@ -5,16 +5,15 @@ import (
 	"strings"
 )
 
-// questionMark begins the first line of an embedded scenario and is followed by
-// the question that it answers, one of Questions.
-const questionMark = "# Question: "
+// questionPrefix starts the first line of an embedded scenario. It is followed by the question that
+// the scenario answers, which is one of Questions.
+const questionPrefix = "# Question: "
 
-// realKafkaQuestion is the question of all of verify, whatever a file there asks of
-// Kafka.
+// realKafkaQuestion is the question under which all scenarios of the verify folder are listed,
+// whatever they test.
 const realKafkaQuestion = "Was the model right? (real Kafka)"
 
-// Questions are what the embedded scenarios answer, in the order in which they are
-// listed.
+// Questions returns the questions under which the embedded scenarios are grouped, in listing order.
 func Questions() []string {
 	return []string{
 		"What does a good day look like?",
@@ -34,14 +33,14 @@ func Questions() []string {
 	}
 }
 
-// questionOf is the question that a scenario file answers: its folder's, or that of
-// its first line, or none.
+// questionOf returns the question that a scenario file answers. It comes from the folder or from
+// the file's first line, and is "" if neither gives one.
 func questionOf(folder string, source []byte) string {
 	if folder == "verify" {
 		return realKafkaQuestion
 	}
 	first, _, _ := bytes.Cut(source, []byte("\n"))
-	question, found := strings.CutPrefix(string(first), questionMark)
+	question, found := strings.CutPrefix(string(first), questionPrefix)
 	if !found {
 		return ""
 	}

@@ -6,10 +6,10 @@ import (
 )
 
 //go:embed schema.json
-var shippedSchema []byte
+var embeddedSchema []byte
 
-// Schema is the JSON Schema (draft 2020-12) of a scenario file, for editors. It
-// is made from the tables that the parser reads files with; ranges that depend
-// on other values, references and Kafka's settings are beyond it, so that a file
-// which it accepts may still be refused by Parse, but never the other way round.
-func Schema() []byte { return bytes.Clone(shippedSchema) }
+// Schema returns the JSON Schema (draft 2020-12) of a scenario file, for editors. The schema is
+// generated from the parser's tables. It cannot express ranges that depend on other values,
+// references or Kafka's settings, so Parse may reject a file that the schema accepts, but never the
+// other way round.
+func Schema() []byte { return bytes.Clone(embeddedSchema) }

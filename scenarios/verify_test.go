@@ -11,8 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestNamesAreUnique: a name says which scenario is meant, in whichever folder it is.
-func TestNamesAreUnique(t *testing.T) {
+func TestScenarioNamesAreUniqueAcrossFolders(t *testing.T) {
 	folders := map[string]string{}
 	for _, e := range Embedded() {
 		if folder, taken := folders[e.Name]; taken {
@@ -22,11 +21,10 @@ func TestNamesAreUnique(t *testing.T) {
 	}
 }
 
-// TestVerifyScenariosFitRealKafka: what is also run on real brokers, on a machine of
-// two cores, asks for no more than there is and leaves nothing to chance that a test
-// bed would decide otherwise: where replicas are, whose client it is, and a task of
-// the controller's that a fresh cluster has never run.
-func TestVerifyScenariosFitRealKafka(t *testing.T) {
+// Scenarios that also run on real brokers must fit on a machine with two cores. They must also pin
+// down whatever a testbed could do differently from the simulation: replica placement, the client
+// library, and the automatic leader rebalance, which a fresh cluster's controller has never run.
+func TestVerifyScenariosCanRunOnRealKafka(t *testing.T) {
 	readme, err := os.ReadFile("verify/README.md")
 	if err != nil {
 		t.Fatal(err)
@@ -45,11 +43,11 @@ func TestVerifyScenariosFitRealKafka(t *testing.T) {
 		case slices.Contains(suites["java"], e.Name):
 			suite, client = "java", scenario.Java
 		}
-		row := fmt.Sprintf("| `%s` | %s | %s |", e.Name, suite, spellSeconds(spec.Duration))
+		row := fmt.Sprintf("| `%s` | %s | %s |", e.Name, suite, formatSeconds(spec.Duration))
 		if !strings.Contains(string(readme), row) {
 			t.Errorf("verify/README.md has no row that begins with %s", row)
 		}
-		for _, problem := range unfit(spec, client, suite == "short") {
+		for _, problem := range testbedProblems(spec, client, suite == "short") {
 			t.Errorf("%s: %s", e.Name, problem)
 		}
 		found++
@@ -64,36 +62,36 @@ func TestVerifyScenariosFitRealKafka(t *testing.T) {
 	}
 }
 
-func spellSeconds(d time.Duration) string { return fmt.Sprintf("%d s", int(d.Seconds())) }
+func formatSeconds(d time.Duration) string { return fmt.Sprintf("%d s", int(d.Seconds())) }
 
-// unfit says what keeps a scenario from being run on a small test bed.
-func unfit(s *Spec, client scenario.Client, short bool) (problems []string) {
-	say := func(wrong bool, format string, args ...any) {
-		if wrong {
+// testbedProblems returns the reasons why a scenario cannot run on a small testbed.
+func testbedProblems(s *Spec, client scenario.Client, short bool) (problems []string) {
+	reportIf := func(failed bool, format string, args ...any) {
+		if failed {
 			problems = append(problems, fmt.Sprintf(format, args...))
 		}
 	}
 	c := &s.Clusters[0]
-	say(len(s.Clusters) > 1, "%d clusters", len(s.Clusters))
-	say(len(c.Brokers) > 3 || c.Controllers > 3, "%d brokers and %d controllers", len(c.Brokers), c.Controllers)
-	say(c.Brokers[0].Hardware.Name != "container", "hardware is %s", c.Brokers[0].Hardware.Name)
-	say(c.Config.AutoLeaderRebalance, "leaders are rebalanced")
-	say(s.Duration > 70*time.Second || s.Drain > time.Minute, "it takes %v and %v", s.Duration, s.Drain)
-	say(short && (s.Duration > 35*time.Second || c.Controllers > 1), "too much for the short suite")
-	say(s.Warmup < 4*time.Second, "a warm-up of %v", s.Warmup)
-	say(!s.Uses(client) && len(s.Producers) > 0 || s.Uses(scenario.Java) && s.Uses(scenario.FranzGo), "its clients are not all of the library that it is for")
+	reportIf(len(s.Clusters) > 1, "%d clusters", len(s.Clusters))
+	reportIf(len(c.Brokers) > 3 || c.Controllers > 3, "%d brokers and %d controllers", len(c.Brokers), c.Controllers)
+	reportIf(c.Brokers[0].Hardware.Name != "container", "hardware is %s", c.Brokers[0].Hardware.Name)
+	reportIf(c.Config.AutoLeaderRebalance, "leaders are rebalanced")
+	reportIf(s.Duration > 70*time.Second || s.Drain > time.Minute, "it takes %v and %v", s.Duration, s.Drain)
+	reportIf(short && (s.Duration > 35*time.Second || c.Controllers > 1), "too much for the short suite")
+	reportIf(s.Warmup < 4*time.Second, "a warm-up of %v", s.Warmup)
+	reportIf(!s.UsesClient(client) && len(s.Producers) > 0 || s.UsesClient(scenario.Java) && s.UsesClient(scenario.FranzGo), "its clients are not all of the library that it is for")
 	for i := range s.Topics {
-		say(s.Topics[i].Assignment == nil, "nobody says where %s is", s.Topics[i].Name)
+		reportIf(s.Topics[i].Assignment == nil, "nobody says where %s is", s.Topics[i].Name)
 	}
 	for i := range s.Producers {
 		p := &s.Producers[i]
-		say(p.Config.CompressionRatio < 1, "producer %s compresses", p.Name)
-		say(p.Config.MetadataMinAge > time.Second, "producer %s looks for leaders every %v", p.Name, p.Config.MetadataMinAge)
-		say(p.Rate.Peak > 10000, "producer %s sends %v", p.Name, p.Rate.Peak)
+		reportIf(p.Config.CompressionRatio < 1, "producer %s compresses", p.Name)
+		reportIf(p.Config.MetadataMinAge > time.Second, "producer %s looks for leaders every %v", p.Name, p.Config.MetadataMinAge)
+		reportIf(p.Rate.Peak > 10000, "producer %s sends %v", p.Name, p.Rate.Peak)
 	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		say(g.Members > 3, "%d members", g.Members)
+		reportIf(g.Members > 3, "%d members", g.Members)
 	}
 	return problems
 }

@@ -9,23 +9,24 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// The benchmarks run the same model on three event sets in one run, since a
-// machine's speed changes: compare ratios, never times of different runs.
+// An eventSet is a priority queue of events. The benchmarks run each model on three implementations
+// in one run, because machine speed varies: compare ratios, never times from different runs.
 //
-//	engine         this package
-//	bareheap       a 4-ary heap of 16-byte keys: no payload, clock, check, count, fingerprint
-//	containerheap  container/heap of pointers to events
+//   - engine: this package.
+//   - bareheap: a 4-ary heap of 16-byte keys, without payload, clock, checks, counter or
+//     fingerprint.
+//   - containerheap: container/heap with pointers to events.
 type eventSet interface {
 	Schedule(at Time, kind Kind, entity Entity, arg int64)
 	Next() (Event, bool)
 }
 
-// onEach runs the benchmark on each event set.
-func onEach(b *testing.B, run func(b *testing.B, q eventSet)) {
+// runOnEachEventSet runs the benchmark on each eventSet implementation.
+func runOnEachEventSet(b *testing.B, run func(b *testing.B, q eventSet)) {
 	b.Helper()
 	for _, c := range []struct {
-		name string
-		make func() eventSet
+		name        string
+		newEventSet func() eventSet
 	}{
 		{"engine", func() eventSet { return new(Engine) }},
 		{"bareheap", func() eventSet { return new(bareHeap) }},
@@ -33,22 +34,22 @@ func onEach(b *testing.B, run func(b *testing.B, q eventSet)) {
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			b.ReportAllocs()
-			run(b, c.make())
+			run(b, c.newEventSet())
 		})
 	}
 }
 
 type bareHeap struct {
-	keys  []key
-	order uint64
+	keys         []eventKey
+	nextSequence uint64
 }
 
 func (h *bareHeap) Schedule(at Time, _ Kind, entity Entity, _ int64) {
-	x := key{uint64(at), h.order<<slotBits | uint64(entity)}
-	h.order++
+	x := eventKey{uint64(at), h.nextSequence<<slotBits | uint64(entity)}
+	h.nextSequence++
 	h.keys = append(h.keys, x)
 	hole := len(h.keys) - 1
-	for hole > 0 && before(x, h.keys[(hole-1)/4]) != 0 {
+	for hole > 0 && firesBefore(x, h.keys[(hole-1)/4]) != 0 {
 		h.keys[hole] = h.keys[(hole-1)/4]
 		hole = (hole - 1) / 4
 	}
@@ -64,17 +65,17 @@ func (h *bareHeap) Next() (Event, bool) {
 	for first := 1; first < last; first = 4*hole + 1 {
 		best := first
 		if first+4 <= last {
-			c := (*[4]key)(keys[first:])
-			left, right := before(c[1], c[0]), 2+before(c[3], c[2])
-			best += int(left ^ (left^right)&-before(c[right&3], c[left&3]))
+			c := (*[4]eventKey)(keys[first:])
+			left, right := firesBefore(c[1], c[0]), 2+firesBefore(c[3], c[2])
+			best += int(left ^ (left^right)&-firesBefore(c[right&3], c[left&3]))
 		} else {
 			for i := first + 1; i < last; i++ {
-				if before(keys[i], keys[best]) != 0 {
+				if firesBefore(keys[i], keys[best]) != 0 {
 					best = i
 				}
 			}
 		}
-		if before(x, keys[best]) != 0 {
+		if firesBefore(x, keys[best]) != 0 {
 			break
 		}
 		keys[hole] = keys[best]
@@ -88,7 +89,7 @@ func (h *bareHeap) Next() (Event, bool) {
 
 type pointerItem struct {
 	Event
-	order uint64
+	sequence uint64
 }
 
 type pointerItems []*pointerItem
@@ -101,7 +102,7 @@ func (p pointerItems) Less(i, j int) bool {
 	if p[i].At != p[j].At {
 		return p[i].At < p[j].At
 	}
-	return p[i].order < p[j].order
+	return p[i].sequence < p[j].sequence
 }
 
 func (p *pointerItems) Pop() any {
@@ -112,20 +113,20 @@ func (p *pointerItems) Pop() any {
 }
 
 type containerHeap struct {
-	items pointerItems
-	order uint64
+	items        pointerItems
+	nextSequence uint64
 }
 
 func (h *containerHeap) Schedule(at Time, kind Kind, entity Entity, arg int64) {
-	heap.Push(&h.items, &pointerItem{Event{at, kind, entity, arg}, h.order})
-	h.order++
+	heap.Push(&h.items, &pointerItem{Event{at, kind, entity, arg}, h.nextSequence})
+	h.nextSequence++
 }
 
 func (h *containerHeap) Next() (Event, bool) { return heap.Pop(&h.items).(*pointerItem).Event, true }
 
-// gaps draws 2¹⁶ times to the next event, so that a benchmark measures the
-// event set and not the generator.
-func gaps(draw func(s *rng.Stream) time.Duration) []time.Duration {
+// pregenerateGaps draws 2¹⁶ inter-event times in advance, so that a benchmark measures the event
+// set and not the random number generator.
+func pregenerateGaps(draw func(s *rng.Stream) time.Duration) []time.Duration {
 	s := rng.New(1, "benchmark", "gaps")
 	drawn := make([]time.Duration, 1<<16)
 	for i := range drawn {
@@ -136,8 +137,8 @@ func gaps(draw func(s *rng.Stream) time.Duration) []time.Duration {
 
 func exponentialGap(s *rng.Stream) time.Duration { return s.ExpDuration(time.Millisecond) }
 
-// kafkaGap mixes requests and linger times, sessions and intervals, and
-// failures of machines: 90 % about 5 ms, 9.9 % about 30 s, 0.1 % about 30 days.
+// kafkaGap draws a delay from a mix typical of Kafka: 90 % around 5 ms (requests and linger times),
+// 9.9 % around 30 s (sessions and intervals), and 0.1 % around 30 days (machine failures).
 func kafkaGap(s *rng.Stream) time.Duration {
 	switch u := s.Float64(); {
 	case u < 0.9:
@@ -149,17 +150,17 @@ func kafkaGap(s *rng.Stream) time.Duration {
 	}
 }
 
-// BenchmarkHold is the hold model: remove the earliest of n events, schedule
-// it again a gap later.
+// BenchmarkHold runs the classic hold model: it removes the earliest of n events and reschedules it
+// after a random delay.
 func BenchmarkHold(b *testing.B) {
 	for _, mix := range []struct {
 		name string
 		draw func(*rng.Stream) time.Duration
 	}{{"exponential", exponentialGap}, {"kafka", kafkaGap}} {
-		drawn := gaps(mix.draw)
+		drawn := pregenerateGaps(mix.draw)
 		for _, n := range []int{1e2, 1e4, 1e6} {
 			b.Run(fmt.Sprintf("%s/n=%d", mix.name, n), func(b *testing.B) {
-				onEach(b, func(b *testing.B, q eventSet) {
+				runOnEachEventSet(b, func(b *testing.B, q eventSet) {
 					b.Helper()
 					for i := range n {
 						q.Schedule(Time(drawn[i%len(drawn)]), 1, Entity(i), 0)
@@ -175,11 +176,10 @@ func BenchmarkHold(b *testing.B) {
 	}
 }
 
-// BenchmarkPHOLD has ROSS's defaults: remote 0.25, lookahead 1, one start event
-// a logical process, each with a stream of its own. "exponential" adds an
-// exponential of mean 1 to the lookahead. "lockstep" is what ROSS's own program
-// does with a mean of 1: it subtracts the lookahead from it, which leaves
-// every event exactly 1 after its cause.
+// BenchmarkPHOLD runs the PHOLD benchmark with the defaults of ROSS: remote 0.25, lookahead 1, and
+// one start event and one random stream per logical process. "exponential" adds an exponential
+// delay of mean 1 to the lookahead. "lockstep" matches what ROSS's own program does with a mean of
+// 1: it subtracts the lookahead from the mean, so every event fires exactly 1 after its cause.
 //
 // Source: ROSS-org/ROSS, models/phold/phold.c.
 func BenchmarkPHOLD(b *testing.B) {
@@ -190,11 +190,11 @@ func BenchmarkPHOLD(b *testing.B) {
 	}{{"exponential", unit}, {"lockstep", 0}} {
 		for _, n := range []int{1e2, 1e4, 1e6} {
 			b.Run(fmt.Sprintf("%s/n=%d", mean.name, n), func(b *testing.B) {
-				onEach(b, func(b *testing.B, q eventSet) {
+				runOnEachEventSet(b, func(b *testing.B, q eventSet) {
 					b.Helper()
 					streams := make([]rng.Stream, n)
 					for i := range streams {
-						streams[i] = rng.New(rng.Derive(1, uint64(i)), "process", "events")
+						streams[i] = rng.New(rng.DeriveSeed(1, uint64(i)), "process", "events")
 						q.Schedule(Time(unit+streams[i].ExpDuration(mean.time)), 1, Entity(i), 0)
 					}
 					b.ResetTimer()
@@ -213,11 +213,11 @@ func BenchmarkPHOLD(b *testing.B) {
 	}
 }
 
-// BenchmarkMM1 is a customer of the M/M/1 queue at load 0.9: two events.
+// BenchmarkMM1 measures one customer, or two events, of an M/M/1 queue at load 0.9.
 func BenchmarkMM1(b *testing.B) {
-	onEach(b, func(b *testing.B, q eventSet) {
+	runOnEachEventSet(b, func(b *testing.B, q eventSet) {
 		b.Helper()
-		m := newMM1(1, 0.9)
+		m := newMM1Queue(1, 0.9)
 		m.start(q)
 		b.ResetTimer()
 		for range b.N {

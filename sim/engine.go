@@ -5,65 +5,64 @@ import (
 	"time"
 )
 
-// Kind says what an event means. The model that schedules an event defines its
-// kinds and switches over them; the engine only carries and hashes them.
+// Kind identifies the type of an event. The model that schedules events defines and handles the
+// kinds; the engine only stores and hashes them.
 type Kind uint16
 
-// An Entity is the index of whom an event happens to.
+// An Entity is the index of the model object that an event applies to.
 type Entity int32
 
-// An Event is something that happens at an instant to one entity of the model.
+// An Event is something that happens to one entity of the model at a point in simulated time.
 type Event struct {
 	At     Time
 	Kind   Kind
-	Entity Entity // part of the fingerprint
-	Arg    int64  // whatever the model needs; not part of the fingerprint
+	Entity Entity // included in the fingerprint
+	Arg    int64  // model-defined data; not included in the fingerprint
 }
 
-// An Engine holds the clock and the pending events of one run. Events fire in
-// order of time, and in the order in which they were scheduled where times are
-// equal. Scheduling in the past is a bug of the model and panics.
+// An Engine holds the clock and the pending events of one run. Events fire in time order, and
+// events with equal times fire in the order in which they were scheduled. Scheduling an event in
+// the past is a bug in the model and panics.
 //
-// The zero value is an engine at time 0 without events. There is no cancel: let a
-// stale event fire and drop it by a generation number in Arg. An Engine is not to be
-// copied, nor for concurrent use.
+// The zero value is an engine at time 0 with no events. Events cannot be canceled: let a stale
+// event fire, and discard it using a generation number in Arg. An Engine must not be copied and is
+// not safe for concurrent use.
 type Engine struct {
 	queue       eventQueue
 	now         Time
-	fired       uint64
+	firedCount  uint64
 	fingerprint uint64
 }
 
-// Now is the instant of the event that fired last.
+// Now returns the time of the most recently fired event.
 func (e *Engine) Now() Time { return e.now }
 
-// Len is the number of pending events.
+// Len returns the number of pending events.
 func (e *Engine) Len() int { return e.queue.len() }
 
-// Fired is the number of events that have fired.
-func (e *Engine) Fired() uint64 { return e.fired }
+// Fired returns the number of events that have fired.
+func (e *Engine) Fired() uint64 { return e.firedCount }
 
-// Fingerprint is a rolling hash over (time, kind, entity) of every event that
-// has fired, in order. Two runs with equal fingerprints took the same path;
-// it is no defence against somebody who wants a collision.
+// Fingerprint returns a rolling hash of the time, kind and entity of every fired event, in order.
+// Two runs with equal fingerprints fired the same events. The hash is not cryptographic.
 func (e *Engine) Fingerprint() uint64 { return e.fingerprint }
 
-// Schedule adds an event at the instant at. It panics if at lies before Now or
-// is Never, beyond 2²⁴ pending events, and beyond 2⁴⁰ scheduled in a run.
+// Schedule adds an event at time at. It panics if at is before Now or is Never, if more than 2²⁴
+// events are pending, or if more than 2⁴⁰ are scheduled in one run.
 func (e *Engine) Schedule(at Time, kind Kind, entity Entity, arg int64) {
 	if at < e.now || at == Never {
-		e.refuse(at, kind, entity)
+		e.panicInvalidTime(at, kind, entity)
 	}
 	e.queue.push(e.now, at, payload{arg: arg, entity: entity, kind: kind})
 }
 
-// After adds an event d after Now. It panics if d is negative, or if the
-// instant is beyond the end of time.
+// After schedules an event at Now plus d. It panics if d is negative or if the resulting time
+// overflows.
 func (e *Engine) After(d time.Duration, kind Kind, entity Entity, arg int64) {
 	e.Schedule(e.now.Add(d), kind, entity, arg)
 }
 
-func (e *Engine) refuse(at Time, kind Kind, entity Entity) {
+func (e *Engine) panicInvalidTime(at Time, kind Kind, entity Entity) {
 	if at == Never {
 		panic(fmt.Sprintf("sim: event of kind %d for entity %d scheduled at Never; it is %v", kind, entity, e.now))
 	}
@@ -71,55 +70,53 @@ func (e *Engine) refuse(at Time, kind Kind, entity Entity) {
 		kind, entity, at, int64(at), e.now, int64(e.now)))
 }
 
-// Next removes the earliest event, moves the clock to it and returns it. It
-// returns false, and changes nothing, if no event is pending.
+// Next removes the earliest event, advances the clock to its time, and returns it. If no event is
+// pending, it returns false and changes nothing.
 func (e *Engine) Next() (Event, bool) {
-	event, some := e.queue.pop()
-	if !some {
+	event, ok := e.queue.pop()
+	if !ok {
 		return Event{}, false
 	}
 	e.now = event.At
-	e.fired++
-	e.fingerprint = fold(e.fingerprint, event)
+	e.firedCount++
+	e.fingerprint = mixFingerprint(e.fingerprint, event)
 	return event, true
 }
 
-// PeekTime is the instant of the earliest pending event; Never and false if
-// there is none.
+// PeekTime returns the time of the earliest pending event, or Never and false if there is none.
 func (e *Engine) PeekTime() (Time, bool) {
 	at := e.queue.peek()
 	return at, at != Never
 }
 
-// Pending yields the events that are still to fire, in no particular order.
+// Pending yields the events that have not fired yet, in no particular order.
 func (e *Engine) Pending(yield func(Event) bool) {
 	q := &e.queue
-	for _, x := range q.soon[:q.count] {
-		if !yield(x.event(x.key)) {
+	for _, x := range q.nearEvents[:q.nearCount] {
+		if !yield(x.toEvent(x.eventKey)) {
 			return
 		}
 	}
-	if q.later.settle() {
-		for _, k := range q.later.keys[root:] {
-			if !yield(q.later.slab[k.slot()].event(k)) {
+	if q.heap.ensureRoot() {
+		for _, k := range q.heap.keys[rootIndex:] {
+			if !yield(q.heap.payloads[k.slot()].toEvent(k)) {
 				return
 			}
 		}
 	}
 }
 
-// Reset makes e an engine at time 0 without events, and keeps its memory.
+// Reset returns the engine to time 0 with no events, and keeps its allocated memory.
 func (e *Engine) Reset() {
-	e.queue.later.reset()
-	*e = Engine{queue: eventQueue{later: e.queue.later}}
+	e.queue.heap.reset()
+	*e = Engine{queue: eventQueue{heap: e.queue.heap}}
 }
 
-// fold mixes an event into the fingerprint h. Each step is a bijection of h
-// (sum, xor, product with an odd number, xor of a right shift), so no event
-// can make the hash forget the path before it. The sum lets even an event of
-// zeros change a hash of zero. The constants are those of Philox4x64: odd,
-// with about half of their bits set.
-func fold(h uint64, event Event) uint64 {
+// mixFingerprint mixes an event into the fingerprint h. Each step (addition, xor, multiplication by
+// an odd number, xor with a right shift) is a bijection of h, so no event can erase the effect of
+// earlier events. The addition ensures that even an all-zero event changes a zero hash. The
+// constants come from Philox4x64: they are odd and have about half of their bits set.
+func mixFingerprint(h uint64, event Event) uint64 {
 	h = (h + 0x9E3779B97F4A7C15 ^ uint64(event.At)) * 0xD2E7470EE14C6C93
 	h ^= h >> 32
 	h = (h ^ (uint64(event.Kind)<<32 | uint64(uint32(event.Entity)))) * 0xCA5A826395121157

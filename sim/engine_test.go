@@ -10,68 +10,69 @@ import (
 	"time"
 )
 
-// twin is the deliberately naive engine: a slice kept sorted by insertion
-// behind all events that are not later.
-type twin struct {
+// referenceEngine is a deliberately naive engine. It keeps events in a sorted slice and inserts
+// each new one after all events that are not later.
+type referenceEngine struct {
 	now     Time
 	pending []Event
 }
 
-func (w *twin) schedule(e Event) {
-	at := len(w.pending)
-	for at > 0 && w.pending[at-1].At > e.At {
+func (ref *referenceEngine) schedule(e Event) {
+	at := len(ref.pending)
+	for at > 0 && ref.pending[at-1].At > e.At {
 		at--
 	}
-	w.pending = slices.Insert(w.pending, at, e)
+	ref.pending = slices.Insert(ref.pending, at, e)
 }
 
-func (w *twin) next() (Event, bool) {
-	if len(w.pending) == 0 {
+func (ref *referenceEngine) next() (Event, bool) {
+	if len(ref.pending) == 0 {
 		return Event{}, false
 	}
-	e := w.pending[0]
-	w.pending = slices.Delete(w.pending, 0, 1)
-	w.now = e.At
+	e := ref.pending[0]
+	ref.pending = slices.Delete(ref.pending, 0, 1)
+	ref.now = e.At
 	return e, true
 }
 
-func byArg(events iter.Seq[Event]) []Event {
+func sortedByArg(events iter.Seq[Event]) []Event {
 	return slices.SortedFunc(events, func(a, b Event) int { return cmp.Compare(a.Arg, b.Arg) })
 }
 
-// TestEngineEqualsTwin drives both with the same random operations, growing
-// and shrinking between no and some hundred events, with many equal times.
-func TestEngineEqualsTwin(t *testing.T) {
+// The test applies the same random operations to the Engine and to the reference engine. The queue
+// grows and shrinks between zero and a few hundred events, many of which have equal times.
+func TestEngineMatchesReferenceEngine(t *testing.T) {
 	for seed := range uint64(50) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		var e Engine
-		var w twin
-		spread := 1 + r.IntN(1000) // small: nearly all times are equal
-		// Events wait in the list until it is full, in list and heap alike, or mostly in the heap.
-		tick := time.Duration([]Time{1, moments / 500, moments / 4}[seed%3])
+		var ref referenceEngine
+		spread := 1 + r.IntN(1000) // a small spread makes nearly all times equal
+		// Depending on tick, events go to the sorted list until it is full, to both the list and
+		// the heap, or mostly to the heap.
+		tick := time.Duration([]Time{1, nearHorizon / 500, nearHorizon / 4}[seed%3])
 		for step := range 4000 {
-			grow := 0.5 + 0.25*float64(1-2*(step/500%2))
+			pushProbability := 0.5 + 0.25*float64(1-2*(step/500%2))
 			switch p := r.Float64(); {
-			case p < grow:
+			case p < pushProbability:
 				d := tick * time.Duration(r.IntN(spread))
-				x := Event{At: w.now.Add(d), Kind: Kind(r.Uint32()), Entity: Entity(r.Uint32()), Arg: int64(r.Uint64())}
+				x := Event{At: ref.now.Add(d), Kind: Kind(r.Uint32()), Entity: Entity(r.Uint32()), Arg: int64(r.Uint64())}
 				e.After(d, x.Kind, x.Entity, x.Arg)
-				w.schedule(x)
+				ref.schedule(x)
 			default:
 				got, ok := e.Next()
-				want, wantOK := w.next()
+				want, wantOK := ref.next()
 				if got != want || ok != wantOK {
 					t.Fatalf("seed %d, step %d: Next = %v, %v; the twin says %v, %v", seed, step, got, ok, want, wantOK)
 				}
 			}
-			if e.Len() != len(w.pending) || e.Now() != w.now {
-				t.Fatalf("seed %d, step %d: %d pending at %v; the twin has %d at %v", seed, step, e.Len(), e.Now(), len(w.pending), w.now)
+			if e.Len() != len(ref.pending) || e.Now() != ref.now {
+				t.Fatalf("seed %d, step %d: %d pending at %v; the twin has %d at %v", seed, step, e.Len(), e.Now(), len(ref.pending), ref.now)
 			}
-			if step%100 == 0 && !slices.Equal(byArg(e.Pending), byArg(slices.Values(w.pending))) {
+			if step%100 == 0 && !slices.Equal(sortedByArg(e.Pending), sortedByArg(slices.Values(ref.pending))) {
 				t.Fatalf("seed %d, step %d: other events are pending than the twin has", seed, step)
 			}
 			due, ok := e.PeekTime()
-			if ok != (len(w.pending) > 0) || ok && due != w.pending[0].At || !ok && due != Never {
+			if ok != (len(ref.pending) > 0) || ok && due != ref.pending[0].At || !ok && due != Never {
 				t.Fatalf("seed %d, step %d: PeekTime = %v, %v", seed, step, due, ok)
 			}
 		}
@@ -88,7 +89,7 @@ func TestEqualTimesFireInOrderOfScheduling(t *testing.T) {
 		if got, _ := e.Next(); got.Entity != Entity(i) {
 			t.Fatalf("event %d fired as number %d", got.Entity, i)
 		}
-		if i < n/2 { // what is scheduled for now comes after what was there
+		if i < n/2 { // an event scheduled for now fires after those already pending
 			e.Schedule(5, 1, Entity(n+i), 0)
 		}
 	}
@@ -99,15 +100,15 @@ func TestEqualTimesFireInOrderOfScheduling(t *testing.T) {
 	}
 }
 
-// churn fires n events, each of which schedules another one.
-func churn(e *Engine, n int) {
+// fireAndReschedule fires n events, each of which schedules another one.
+func fireAndReschedule(e *Engine, n int) {
 	for range n {
 		x, _ := e.Next()
 		e.After(time.Duration(uint64(x.Arg)>>50), x.Kind+1, x.Entity, x.Arg*6364136223846793005+1442695040888963407)
 	}
 }
 
-func started(n int) Engine {
+func newEngineWithEvents(n int) Engine {
 	var e Engine
 	for i := range n {
 		e.Schedule(Time(i%7), 1, Entity(i), int64(i)*0x9E3779B9)
@@ -115,9 +116,9 @@ func started(n int) Engine {
 	return e
 }
 
-func TestResetStartsAnew(t *testing.T) {
-	e := started(100)
-	churn(&e, 500)
+func TestResetRestoresInitialState(t *testing.T) {
+	e := newEngineWithEvents(100)
+	fireAndReschedule(&e, 500)
 	first := e.Fingerprint()
 	e.Reset()
 	if e.Len() != 0 || e.Now() != 0 || e.Fired() != 0 || e.Fingerprint() != 0 {
@@ -126,7 +127,7 @@ func TestResetStartsAnew(t *testing.T) {
 	for i := range 100 {
 		e.Schedule(Time(i%7), 1, Entity(i), int64(i)*0x9E3779B9)
 	}
-	churn(&e, 500)
+	fireAndReschedule(&e, 500)
 	if e.Fingerprint() != first {
 		t.Errorf("the same run after Reset: fingerprint %x, want %x", e.Fingerprint(), first)
 	}
@@ -137,8 +138,8 @@ func TestResetStartsAnew(t *testing.T) {
 	}
 }
 
-// TestFingerprintSeesEveryPart changes one thing of one of three events.
-func TestFingerprintSeesEveryPart(t *testing.T) {
+// Each case changes one property of a sequence of three events and expects a different fingerprint.
+func TestFingerprintCoversTimeKindEntityAndOrder(t *testing.T) {
 	run := func(events ...Event) uint64 {
 		var e Engine
 		for _, x := range events {
@@ -172,23 +173,23 @@ func TestFingerprintSeesEveryPart(t *testing.T) {
 	}
 }
 
-func TestPanics(t *testing.T) {
-	at := func(now Time) *Engine {
+func TestSchedulingAtInvalidTimePanics(t *testing.T) {
+	engineAt := func(now Time) *Engine {
 		var e Engine
 		e.Schedule(now, 0, 0, 0)
 		e.Next()
 		return &e
 	}
 	for _, c := range []struct {
-		name string
-		do   func()
-		want string
+		name   string
+		action func()
+		want   string
 	}{
-		{"past", func() { at(10).Schedule(9, 7, 3, 0) }, "sim: event of kind 7 for entity 3 scheduled in the past: at 9ns (9 ns), and it is 10ns (10 ns)"},
-		{"negative", func() { at(0).Schedule(-1, 7, 3, 0) }, "in the past: at -1ns"},
-		{"negative delay", func() { at(10).After(-1, 7, 3, 0) }, "in the past: at 9ns"},
-		{"never", func() { at(10).Schedule(Never, 7, 3, 0) }, "sim: event of kind 7 for entity 3 scheduled at Never"},
-		{"beyond the end", func() { at(10).After(1<<63-1, 7, 3, 0) }, "scheduled at Never"},
+		{"past", func() { engineAt(10).Schedule(9, 7, 3, 0) }, "sim: event of kind 7 for entity 3 scheduled in the past: at 9ns (9 ns), and it is 10ns (10 ns)"},
+		{"negative", func() { engineAt(0).Schedule(-1, 7, 3, 0) }, "in the past: at -1ns"},
+		{"negative delay", func() { engineAt(10).After(-1, 7, 3, 0) }, "in the past: at 9ns"},
+		{"never", func() { engineAt(10).Schedule(Never, 7, 3, 0) }, "sim: event of kind 7 for entity 3 scheduled at Never"},
+		{"beyond the end", func() { engineAt(10).After(1<<63-1, 7, 3, 0) }, "scheduled at Never"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			defer func() {
@@ -196,16 +197,15 @@ func TestPanics(t *testing.T) {
 					t.Errorf("panic %q, want it to contain %q", message, c.want)
 				}
 			}()
-			c.do()
+			c.action()
 		})
 	}
 }
 
-// TestNoAllocations: an event costs no allocation once the queue has had its
-// size.
-func TestNoAllocations(t *testing.T) {
-	e := started(1000)
-	if n := testing.AllocsPerRun(10, func() { churn(&e, 10_000) }); n != 0 {
+// Events cause no allocations once the queue has grown to its working size.
+func TestEngineDoesNotAllocatePerEvent(t *testing.T) {
+	e := newEngineWithEvents(1000)
+	if n := testing.AllocsPerRun(10, func() { fireAndReschedule(&e, 10_000) }); n != 0 {
 		t.Errorf("10,000 events cost %g allocations", n)
 	}
 	if n := testing.AllocsPerRun(10, func() {
@@ -218,7 +218,7 @@ func TestNoAllocations(t *testing.T) {
 	}
 }
 
-func TestTime(t *testing.T) {
+func TestTimeArithmeticAndFormatting(t *testing.T) {
 	if got := Time(5).Add(7 * time.Nanosecond); got != 12 {
 		t.Errorf("5 + 7 = %d", got)
 	}

@@ -2,126 +2,126 @@ package sim
 
 import "math/bits"
 
-// An eventHeap holds pending events in a 4-ary min-heap of 16-byte keys, with what
-// the events carry in a slab beside it, so that the four children that a
-// descent compares share one cache line. Against 32-byte items in the heap
-// itself it measured equal or faster, most at a million pending events.
+// An eventHeap holds pending events in a 4-ary min-heap of 16-byte keys. The payloads are stored in
+// a separate slice, so that the four children compared in a sift-down share one cache line. In
+// benchmarks this was as fast as or faster than 32-byte heap items, with the largest gain at a
+// million pending events.
 //
-// Entries 0 to 2 of keys are never used: with the root at 3 the children of j
-// are 4j−8 to 4j−5, and groups of four start at multiples of four.
+// Entries 0 to 2 of keys are unused. With the root at index 3, the children of j are 4j−8 to 4j−5,
+// and each group of four starts at a multiple of four.
 //
-// Removing the earliest event leaves a hole at the root. Mostly what happened
-// schedules something else soon, which then sinks from the root instead of
-// rising from the bottom, and the last event stays where it is.
+// Removing the earliest event leaves the root vacant. Handling that event usually schedules another
+// one soon after, which then sifts down from the root instead of up from the bottom, and the last
+// element stays in place.
 type eventHeap struct {
-	keys []key
-	slab []payload
-	free int32 // 1 + the first free slot of slab, 0 if there is none; the next one is in its arg
-	hole bool  // at the root: the event there has been popped
+	keys         []eventKey
+	payloads     []payload
+	freeListHead int32 // 1 + the first free payload slot, or 0 if none; arg links to the next
+	isRootVacant bool  // the root event was popped and has not been replaced yet
 }
 
-const root = 3
+const rootIndex = 3
 
-// A key orders events by time, and by order of pushing where times are equal:
-// rank is that order above the slot of the event's payload in the slab.
-type key struct {
-	at   uint64 // times are never negative
-	rank uint64
+// An eventKey orders events by time, and by scheduling order for equal times. sequenceAndSlot holds
+// the sequence number in its high bits and the index of the event's payload in its low bits.
+type eventKey struct {
+	at              uint64 // times are never negative
+	sequenceAndSlot uint64
 }
 
-// Limits of an eventHeap: 2²⁴ pending events, 2⁴⁰ in a run (days of computing).
+// Limits of an eventHeap: 2²⁴ pending events, and 2⁴⁰ events per run (days of CPU time).
 const (
-	slotBits   = 24
-	maxPending = 1 << slotBits
-	maxOrder   = 1 << (64 - slotBits)
+	slotBits    = 24
+	maxPending  = 1 << slotBits
+	maxSequence = 1 << (64 - slotBits)
 )
 
-// A payload is an event without its time; in a free slot arg is the link.
+// A payload is an event without its time. In a free slot, arg links to the next free slot.
 type payload struct {
 	arg    int64
 	entity Entity
 	kind   Kind
 }
 
-func (p *payload) event(k key) Event {
+func (p *payload) toEvent(k eventKey) Event {
 	return Event{At: Time(k.at), Kind: p.kind, Entity: p.entity, Arg: p.arg}
 }
 
-// before is 1 if a fires before b, else 0: a comparison of 128-bit numbers by
-// the borrow of their difference. It has no branch, which a processor would
-// guess wrong half of the time.
-func before(a, b key) uint64 {
-	_, borrow := bits.Sub64(a.rank, b.rank, 0)
+// firesBefore returns 1 if a fires before b, and 0 otherwise. It compares the keys as 128-bit
+// numbers, using the borrow of their difference. This avoids a branch that the CPU would mispredict
+// half of the time.
+func firesBefore(a, b eventKey) uint64 {
+	_, borrow := bits.Sub64(a.sequenceAndSlot, b.sequenceAndSlot, 0)
 	_, borrow = bits.Sub64(a.at, b.at, borrow)
 	return borrow
 }
 
 func (h *eventHeap) len() int {
-	n := max(len(h.keys)-root, 0)
-	if h.hole {
+	n := max(len(h.keys)-rootIndex, 0)
+	if h.isRootVacant {
 		n--
 	}
 	return n
 }
 
-// settle closes the hole at the root, if there is one, by the last event, and
-// reports whether the heap has events. Only then may keys[root] be read.
-func (h *eventHeap) settle() bool {
-	if h.hole {
-		h.closeHole()
+// ensureRoot fills a vacant root with the last event, and reports whether the heap has any events.
+// keys[rootIndex] may be read only after it returns true.
+func (h *eventHeap) ensureRoot() bool {
+	if h.isRootVacant {
+		h.fillVacantRoot()
 	}
-	return len(h.keys) > root
+	return len(h.keys) > rootIndex
 }
 
-func (h *eventHeap) closeHole() {
-	h.hole = false
+func (h *eventHeap) fillVacantRoot() {
+	h.isRootVacant = false
 	last := len(h.keys) - 1
 	x := h.keys[last]
 	h.keys = h.keys[:last]
-	if last > root {
-		sink(h.keys, x)
+	if last > rootIndex {
+		siftDown(h.keys, x)
 	}
 }
 
-func (k key) slot() uint64 { return k.rank & (maxPending - 1) }
+func (k eventKey) slot() uint64 { return k.sequenceAndSlot & (maxPending - 1) }
 
-// push adds an event, whose key has no slot yet.
-func (h *eventHeap) push(x key, p payload) {
-	slot := h.free - 1
+// push adds an event and stores the index of its payload slot in the key.
+func (h *eventHeap) push(x eventKey, p payload) {
+	slot := h.freeListHead - 1
 	if slot >= 0 {
-		h.free = int32(h.slab[slot].arg)
-		h.slab[slot] = p
+		h.freeListHead = int32(h.payloads[slot].arg)
+		h.payloads[slot] = p
 	} else {
-		slot = h.extend(p)
+		slot = h.appendPayload(p)
 	}
-	x.rank |= uint64(slot)
-	if h.hole {
-		h.hole = false
-		sink(h.keys, x)
+	x.sequenceAndSlot |= uint64(slot)
+	if h.isRootVacant {
+		h.isRootVacant = false
+		siftDown(h.keys, x)
 		return
 	}
 	h.keys = append(h.keys, x)
-	rise(h.keys, x)
+	siftUp(h.keys, x)
 }
 
-// extend puts p into a new slot.
-func (h *eventHeap) extend(p payload) int32 {
-	if len(h.slab) == maxPending {
+// appendPayload stores p in a new slot and returns the slot's index.
+func (h *eventHeap) appendPayload(p payload) int32 {
+	if len(h.payloads) == maxPending {
 		panic("sim: more than 2^24 events pending")
 	}
-	if len(h.keys) < root {
-		h.keys = append(h.keys, make([]key, root)...)
+	if len(h.keys) < rootIndex {
+		h.keys = append(h.keys, make([]eventKey, rootIndex)...)
 	}
-	h.slab = append(h.slab, p)
-	return int32(len(h.slab) - 1)
+	h.payloads = append(h.payloads, p)
+	return int32(len(h.payloads) - 1)
 }
 
-// rise moves the hole at the end of keys up until x may fill it, and fills it.
-func rise(keys []key, x key) {
+// siftUp inserts x by moving the vacancy at the end of keys up to x's position in the heap.
+func siftUp(keys []eventKey, x eventKey) {
 	hole := len(keys) - 1
-	for hole > root {
+	for hole > rootIndex {
 		parent := hole/4 + 2
-		if before(x, keys[parent]) == 0 {
+		if firesBefore(x, keys[parent]) == 0 {
 			break
 		}
 		keys[hole] = keys[parent]
@@ -130,40 +130,40 @@ func rise(keys []key, x key) {
 	keys[hole] = x
 }
 
-// pop removes the earliest event of a settled heap that is not empty.
+// pop removes and returns the earliest event. ensureRoot must have returned true.
 func (h *eventHeap) pop() Event {
-	slot := h.keys[root].slot()
-	event := h.slab[slot].event(h.keys[root])
-	h.slab[slot].arg = int64(h.free)
-	h.free = int32(slot) + 1
-	h.hole = true
+	slot := h.keys[rootIndex].slot()
+	event := h.payloads[slot].toEvent(h.keys[rootIndex])
+	h.payloads[slot].arg = int64(h.freeListHead)
+	h.freeListHead = int32(slot) + 1
+	h.isRootVacant = true
 	return event
 }
 
-// sink moves the hole at the root down along the earliest children until x may
-// fill it, and fills it.
-func sink(keys []key, x key) {
-	hole := root
+// siftDown inserts x by moving the vacancy at the root down along the earliest children to x's
+// position in the heap.
+func siftDown(keys []eventKey, x eventKey) {
+	hole := rootIndex
 	for {
 		first := 4*hole - 8
 		if first+4 > len(keys) {
 			break
 		}
-		c := (*[4]key)(keys[first:])
-		left := before(c[1], c[0])
-		right := 2 + before(c[3], c[2])
-		best := left ^ (left^right)&-before(c[right&3], c[left&3])
-		if before(x, c[best&3]) != 0 {
+		c := (*[4]eventKey)(keys[first:])
+		left := firesBefore(c[1], c[0])
+		right := 2 + firesBefore(c[3], c[2])
+		best := left ^ (left^right)&-firesBefore(c[right&3], c[left&3])
+		if firesBefore(x, c[best&3]) != 0 {
 			keys[hole] = x
 			return
 		}
 		keys[hole] = c[best&3]
 		hole = first + int(best)
 	}
-	// Only the last parent has fewer than four children.
+	// Only the last parent can have fewer than four children.
 	best, earliest := hole, x
 	for i := 4*hole - 8; i < len(keys); i++ {
-		if before(keys[i], earliest) != 0 {
+		if firesBefore(keys[i], earliest) != 0 {
 			best, earliest = i, keys[i]
 		}
 	}
@@ -171,7 +171,7 @@ func sink(keys []key, x key) {
 	keys[best] = x
 }
 
-// reset empties the heap and keeps its memory.
+// reset empties the heap and keeps its allocated memory.
 func (h *eventHeap) reset() {
-	*h = eventHeap{keys: h.keys[:min(root, len(h.keys))], slab: h.slab[:0]}
+	*h = eventHeap{keys: h.keys[:min(rootIndex, len(h.keys))], payloads: h.payloads[:0]}
 }

@@ -2,74 +2,76 @@ package sim
 
 import "time"
 
-// An eventQueue holds pending events. Most of them happen within moments, with few
-// others before them, and wait in a short sorted list; timers, of which there are
-// many, wait in a heap. Where an event waits changes nothing of the order.
+// An eventQueue holds pending events. Most events are due very soon, with few others ahead of them,
+// and go into a short sorted list. Timers, which are numerous, go into a heap. The firing order
+// does not depend on where an event is stored.
 type eventQueue struct {
-	soon  [mostSoon]listed // the earliest last
-	count int              // of soon
-	later eventHeap
-	order uint64 // of the next event to be pushed
+	nearEvents   [maxNearEvents]nearEvent // sorted with the earliest event last
+	nearCount    int                      // number of entries used in nearEvents
+	heap         eventHeap
+	nextSequence uint64 // sequence number of the next pushed event
 }
 
-// At 10,000 records/s on three brokers, 97 % of events are scheduled less than 3 ms ahead,
-// with fewer than 14 before them. Runs were 1 % slower with 2 ms, and 2 % with 0.5 ms.
+// Limits of the sorted list of near events. At 10,000 records/s on three brokers, 97 % of events
+// are scheduled less than 3 ms ahead, with fewer than 14 events before them. Runs were 1 % slower
+// with a horizon of 2 ms, and 2 % slower with 0.5 ms.
 const (
-	moments  = Time(10 * time.Millisecond)
-	mostSoon = 16
+	nearHorizon   = Time(10 * time.Millisecond)
+	maxNearEvents = 16
 )
 
-type listed struct {
-	key
+type nearEvent struct {
+	eventKey
 	payload
 }
 
-func (q *eventQueue) len() int { return q.count + q.later.len() }
+func (q *eventQueue) len() int { return q.nearCount + q.heap.len() }
 
-// push adds an event that is scheduled at now.
+// push adds an event that fires at time at. now is the current time.
 func (q *eventQueue) push(now, at Time, p payload) {
-	if q.order >= maxOrder {
+	if q.nextSequence >= maxSequence {
 		panic("sim: more than 2^40 events scheduled in one run")
 	}
-	x := key{uint64(at), q.order << slotBits}
-	q.order++
-	if at-now >= moments || q.count == mostSoon {
-		q.later.push(x, p)
+	x := eventKey{uint64(at), q.nextSequence << slotBits}
+	q.nextSequence++
+	if at-now >= nearHorizon || q.nearCount == maxNearEvents {
+		q.heap.push(x, p)
 		return
 	}
-	i := q.count
-	for ; i > 0 && q.soon[i-1].at <= x.at; i-- {
-		q.soon[i] = q.soon[i-1]
+	i := q.nearCount
+	for ; i > 0 && q.nearEvents[i-1].at <= x.at; i-- {
+		q.nearEvents[i] = q.nearEvents[i-1]
 	}
-	q.soon[i] = listed{x, p}
-	q.count++
+	q.nearEvents[i] = nearEvent{x, p}
+	q.nearCount++
 }
 
-// heapFirst says whether the earliest event is in the heap.
-func (q *eventQueue) heapFirst() bool {
-	return q.later.settle() && (q.count == 0 || before(q.later.keys[root], q.soon[q.count-1].key) != 0)
+// isEarliestInHeap reports whether the earliest event is in the heap rather than in the sorted
+// list.
+func (q *eventQueue) isEarliestInHeap() bool {
+	return q.heap.ensureRoot() && (q.nearCount == 0 || firesBefore(q.heap.keys[rootIndex], q.nearEvents[q.nearCount-1].eventKey) != 0)
 }
 
-// pop removes the earliest event; false if there is none.
+// pop removes and returns the earliest event, or returns false if the queue is empty.
 func (q *eventQueue) pop() (Event, bool) {
 	switch {
-	case q.heapFirst():
-		return q.later.pop(), true
-	case q.count == 0:
+	case q.isEarliestInHeap():
+		return q.heap.pop(), true
+	case q.nearCount == 0:
 		return Event{}, false
 	}
-	q.count--
-	x := &q.soon[q.count]
-	return x.event(x.key), true
+	q.nearCount--
+	x := &q.nearEvents[q.nearCount]
+	return x.toEvent(x.eventKey), true
 }
 
-// peek is the instant of the earliest event; Never if there is none.
+// peek returns the time of the earliest event, or Never if the queue is empty.
 func (q *eventQueue) peek() Time {
 	switch {
-	case q.heapFirst():
-		return Time(q.later.keys[root].at)
-	case q.count == 0:
+	case q.isEarliestInHeap():
+		return Time(q.heap.keys[rootIndex].at)
+	case q.nearCount == 0:
 		return Never
 	}
-	return Time(q.soon[q.count-1].at)
+	return Time(q.nearEvents[q.nearCount-1].at)
 }

@@ -14,109 +14,111 @@ const (
 	departure
 )
 
-// mm1 is the queue with Poisson arrivals, exponential service and one server,
-// first come first served. The mean service time is a millisecond.
-type mm1 struct {
-	arrivals, services rng.Stream
-	gap                time.Duration // mean time between arrivals
-	waiting            []Time        // arrivals of those in the system, a ring
-	first, number      int
-	area               float64 // ∫ number dt, in ns
-	changed            Time
+// mm1Queue is an M/M/1 queue: Poisson arrivals, exponential service times and one first-come,
+// first-served server. The mean service time is one millisecond.
+type mm1Queue struct {
+	arrivals, services   rng.Stream
+	meanInterarrival     time.Duration // mean time between arrivals
+	arrivalTimes         []Time        // ring buffer with the arrival time of each customer in the system
+	head, customerCount  int
+	customerTimeIntegral float64 // ∫ customerCount dt, in ns
+	lastEventAt          Time
 }
 
-const mm1Service = time.Millisecond
+const mm1MeanServiceTime = time.Millisecond
 
-func newMM1(seed uint64, load float64) *mm1 {
-	return &mm1{
-		arrivals: rng.New(seed, "queue", "arrivals"),
-		services: rng.New(seed, "queue", "services"),
-		gap:      time.Duration(float64(mm1Service) / load),
-		waiting:  make([]Time, 1024),
+func newMM1Queue(seed uint64, load float64) *mm1Queue {
+	return &mm1Queue{
+		arrivals:         rng.New(seed, "queue", "arrivals"),
+		services:         rng.New(seed, "queue", "services"),
+		meanInterarrival: time.Duration(float64(mm1MeanServiceTime) / load),
+		arrivalTimes:     make([]Time, 1024),
 	}
 }
 
-func (m *mm1) start(q eventSet) { q.Schedule(Time(m.arrivals.ExpDuration(m.gap)), arrival, 0, 0) }
+func (m *mm1Queue) start(q eventSet) {
+	q.Schedule(Time(m.arrivals.ExpDuration(m.meanInterarrival)), arrival, 0, 0)
+}
 
-// nextSojourn runs until a customer leaves and returns its time in the system.
-// Entity tells the kinds apart where an event set does not carry them.
-func (m *mm1) nextSojourn(q eventSet) time.Duration {
+// nextSojourn runs until a customer leaves and returns that customer's time in the system. It tells
+// arrivals from departures by Entity, because not every eventSet stores the event kind.
+func (m *mm1Queue) nextSojourn(q eventSet) time.Duration {
 	for {
 		e, _ := q.Next()
-		m.area += float64(m.number) * float64(e.At-m.changed)
-		m.changed = e.At
+		m.customerTimeIntegral += float64(m.customerCount) * float64(e.At-m.lastEventAt)
+		m.lastEventAt = e.At
 		if e.Entity == 0 {
 			m.arrive(q, e.At)
 			continue
 		}
-		in := m.waiting[m.first]
-		m.first = (m.first + 1) % len(m.waiting)
-		m.number--
-		if m.number > 0 {
-			q.Schedule(e.At.Add(m.services.ExpDuration(mm1Service)), departure, 1, 0)
+		arrivedAt := m.arrivalTimes[m.head]
+		m.head = (m.head + 1) % len(m.arrivalTimes)
+		m.customerCount--
+		if m.customerCount > 0 {
+			q.Schedule(e.At.Add(m.services.ExpDuration(mm1MeanServiceTime)), departure, 1, 0)
 		}
-		return e.At.Sub(in)
+		return e.At.Sub(arrivedAt)
 	}
 }
 
-func (m *mm1) arrive(q eventSet, now Time) {
-	if m.number == len(m.waiting) {
-		grown := make([]Time, 2*len(m.waiting))
-		n := copy(grown, m.waiting[m.first:])
-		copy(grown[n:], m.waiting[:m.first])
-		m.waiting, m.first = grown, 0
+func (m *mm1Queue) arrive(q eventSet, now Time) {
+	if m.customerCount == len(m.arrivalTimes) {
+		grown := make([]Time, 2*len(m.arrivalTimes))
+		n := copy(grown, m.arrivalTimes[m.head:])
+		copy(grown[n:], m.arrivalTimes[:m.head])
+		m.arrivalTimes, m.head = grown, 0
 	}
-	m.waiting[(m.first+m.number)%len(m.waiting)] = now
-	m.number++
-	if m.number == 1 {
-		q.Schedule(now.Add(m.services.ExpDuration(mm1Service)), departure, 1, 0)
+	m.arrivalTimes[(m.head+m.customerCount)%len(m.arrivalTimes)] = now
+	m.customerCount++
+	if m.customerCount == 1 {
+		q.Schedule(now.Add(m.services.ExpDuration(mm1MeanServiceTime)), departure, 1, 0)
 	}
-	q.Schedule(now.Add(m.arrivals.ExpDuration(m.gap)), arrival, 0, 0)
+	q.Schedule(now.Add(m.arrivals.ExpDuration(m.meanInterarrival)), arrival, 0, 0)
 }
 
-// TestMM1 holds engine and streams to the closed form of M/M/1 at load 0.9:
-// mean sojourn 1/(µ−λ) = 10 service times and 9 customers in the system.
+// The test checks the engine and the random streams against the closed form of M/M/1 at load 0.9: a
+// mean sojourn time of 1/(µ−λ) = 10 service times, and 9 customers in the system.
 //
-// The error is estimated from 50 batch means. A batch of 100,000 customers is
-// far longer than the queue's memory (some 360 customers), so the means are
-// nearly independent; their own error is checked against the known one.
-func TestMM1(t *testing.T) {
-	effort.Slow(t)
+// The standard error is estimated from 50 batch means. A batch of 100,000 customers is far longer
+// than the queue's correlation length (about 360 customers), so the means are nearly independent.
+// The estimated error is itself checked against the theoretical one.
+func TestMM1QueueMatchesClosedForm(t *testing.T) {
+	effort.SkipIfShort(t)
 	const batches, size = 50, 100_000
 	var e Engine
-	m := newMM1(1, 0.9)
+	m := newMM1Queue(1, 0.9)
 	m.start(&e)
-	for range size / 10 { // from empty to steady state
+	for range size / 10 { // warm up from an empty queue to the steady state
 		m.nextSojourn(&e)
 	}
 	from := e.Now()
-	m.area = 0
+	m.customerTimeIntegral = 0
 	sum, squares := 0.0, 0.0
 	for range batches {
 		batch := time.Duration(0)
 		for range size {
 			batch += m.nextSojourn(&e)
 		}
-		mean := float64(batch) / size / float64(mm1Service)
+		mean := float64(batch) / size / float64(mm1MeanServiceTime)
 		sum += mean
 		squares += mean * mean
 	}
 	mean := sum / batches
-	deviation := math.Sqrt((squares/batches - mean*mean) / (batches - 1))
-	if math.Abs(mean-10) > 4*deviation {
-		t.Errorf("mean sojourn = %.3f ± %.3f service times, closed form 10", mean, deviation)
+	standardError := math.Sqrt((squares/batches - mean*mean) / (batches - 1))
+	if math.Abs(mean-10) > 4*standardError {
+		t.Errorf("mean sojourn = %.3f ± %.3f service times, closed form 10", mean, standardError)
 	}
-	// Asymptotic variance of the mean wait: ρ(2+5ρ−4ρ²+ρ³)/(1−ρ)⁴ service
-	// times squared a customer (Whitt, Planning queueing simulations,
-	// Management Science 35 (1989)). An estimate from 50 batches has a relative
-	// error of 1/√98 ≈ 10 %, four of which are allowed.
+	// The asymptotic variance of the mean waiting time is ρ(2+5ρ−4ρ²+ρ³)/(1−ρ)⁴ squared service
+	// times per customer (Whitt, Planning queueing simulations, Management Science 35 (1989)). An
+	// estimate from 50 batches has a relative error of 1/√98 ≈ 10 %, and the test allows four times
+	// that.
 	const load = 0.9
 	variance := load * (2 + 5*load - 4*load*load + load*load*load) / math.Pow(1-load, 4)
-	if want := math.Sqrt(variance / (batches * size)); math.Abs(deviation/want-1) > 0.4 {
-		t.Errorf("standard error = %.4f service times, theory %.4f", deviation, want)
+	if want := math.Sqrt(variance / (batches * size)); math.Abs(standardError/want-1) > 0.4 {
+		t.Errorf("standard error = %.4f service times, theory %.4f", standardError, want)
 	}
-	number := m.area / float64(e.Now()-from)
-	if math.Abs(number-9) > 4*0.9*deviation*1.2 { // L = λW; 1.2 for the noise of λ itself
-		t.Errorf("mean number in the system = %.3f, closed form 9", number)
+	meanCustomers := m.customerTimeIntegral / float64(e.Now()-from)
+	if math.Abs(meanCustomers-9) > 4*0.9*standardError*1.2 { // Little's law, L = λW; the factor 1.2 allows for noise in λ
+		t.Errorf("mean number in the system = %.3f, closed form 9", meanCustomers)
 	}
 }

@@ -5,16 +5,15 @@ import (
 	"time"
 )
 
-// Time is an instant of a run: whole nanoseconds since its start. Its range is
-// 0 (the start) to Never, about 292 years later.
+// Time is a point in simulated time, in nanoseconds since the start of the run. It ranges from 0 to
+// Never, about 292 years later.
 type Time int64
 
-// Never is later than everything that happens. An engine takes no event at
-// Never: "no wake-up" is an event that was not scheduled.
+// Never is a time later than any event. An engine rejects events at Never; to avoid a wake-up, do
+// not schedule one.
 const Never Time = math.MaxInt64
 
-// Add returns t + d, or Never where that is beyond the end of time. Never plus
-// anything stays Never.
+// Add returns t + d, or Never if the sum overflows. Never plus any duration is Never.
 func (t Time) Add(d time.Duration) Time {
 	if t == Never || d > 0 && t > Never-Time(d) {
 		return Never
@@ -22,11 +21,11 @@ func (t Time) Add(d time.Duration) Time {
 	return t + Time(d)
 }
 
-// Sub returns how long t is after u; negative if t is the earlier one. Both
-// must be in the range of Time.
+// Sub returns the duration t − u, which is negative if t is before u. Both times must be between 0
+// and Never.
 func (t Time) Sub(u Time) time.Duration { return time.Duration(t - u) }
 
-// Seconds is t in seconds, rounded to a float64; +Inf for Never.
+// Seconds returns t in seconds, or +Inf for Never.
 func (t Time) Seconds() float64 {
 	if t == Never {
 		return math.Inf(1)
@@ -34,7 +33,7 @@ func (t Time) Seconds() float64 {
 	return float64(t) / float64(time.Second)
 }
 
-// String prints t as a duration since the start, such as 1m30.5s, or never.
+// String formats t as a duration since the start, such as 1m30.5s, or as "never".
 func (t Time) String() string {
 	if t == Never {
 		return "never"

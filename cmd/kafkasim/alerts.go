@@ -18,12 +18,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// alertsOptions are the flags of `kafkasim alerts`.
+// alertsOptions holds the flags of `kafkasim alerts`.
 type alertsOptions struct {
 	drill.Options
-	set          []string
-	within, json string
-	judge, quiet bool
+	overrides              []string
+	detectWithin, jsonPath string
+	evaluateRules, quiet   bool
 }
 
 func (s *session) alertsCommand() *cobra.Command {
@@ -38,104 +38,105 @@ func (s *session) alertsCommand() *cobra.Command {
 			"its false alarms a month, which failure nobody notices, and which rules say the same.",
 		Example: "  kafkasim alerts mine.yaml --within 5min > rules.yaml\n" +
 			"  kafkasim alerts mine.yaml --alerts rules.yaml",
-		Args: arguments(1, 1),
-		RunE: func(cmd *cobra.Command, args []string) error { return s.alerts(cmd.Context(), args, &o) },
+		Args: argCountBetween(1, 1),
+		RunE: func(cmd *cobra.Command, args []string) error { return s.runAlerts(cmd.Context(), args, &o) },
 	}
-	setFlag(cmd, &o.set)
+	addSetFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.StringArrayVar(&s.rules, "alerts", nil, "judge the rules of a rule `FILE` or a PrometheusRule; repeatable")
-	flags.BoolVar(&o.judge, "judge", false, "judge the rules that the scenario names under alerts:")
-	flags.StringVar(&o.within, "within", "5min", "the `TIME` within which a failure is to be detected")
-	flags.IntVar(&o.Days, "days", 0, "how many healthy days are simulated, a `NUMBER`, instead of 30, or fewer of a large cluster")
+	flags.StringArrayVar(&s.alertRuleFiles, "alerts", nil, "judge the rules of a rule `FILE` or a PrometheusRule; repeatable")
+	flags.BoolVar(&o.evaluateRules, "judge", false, "judge the rules that the scenario names under alerts:")
+	flags.StringVar(&o.detectWithin, "within", "5min", "the `TIME` within which a failure is to be detected")
+	flags.IntVar(&o.HealthyDays, "days", 0, "how many healthy days are simulated, a `NUMBER`, instead of 30, or fewer of a large cluster")
 	flags.IntVar(&o.Runs, "replications", 3, "how often each failure is run, a `NUMBER`")
-	flags.StringVar(&o.json, "json", "", "write how good the rules are as JSON to `FILE`, or to stdout if that is -")
+	flags.StringVar(&o.jsonPath, "json", "", "write how good the rules are as JSON to `FILE`, or to stdout if that is -")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and nothing else")
-	flags.BoolVar(&s.full, "full", false, "name every selector that matches no series")
+	flags.BoolVar(&s.printAllTables, "full", false, "name every selector that matches no series")
 	return cmd
 }
 
-// check refuses flags that make no sense for a scenario.
-func (o *alertsOptions) check(spec *scenario.Spec) (err error) {
-	o.Within, err = quantity.ParseDuration(o.within)
-	if usual, wrong := time.ParseDuration(o.within); wrong == nil { // 5m, as Prometheus has it
-		o.Within, err = usual, nil
+// validate parses --within and returns a usage error if the flags are invalid for spec.
+func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
+	o.DetectionDeadline, err = quantity.ParseDuration(o.detectWithin)
+	if parsed, parseErr := time.ParseDuration(o.detectWithin); parseErr == nil { // also accept Prometheus-style durations such as 5m
+		o.DetectionDeadline, err = parsed, nil
 	}
-	switch step := spec.Scrape.Every(); {
+	switch step := spec.Scrape.EffectiveInterval(); {
 	case err != nil:
-		return usage(fmt.Errorf("--within %s %w", o.within, err))
-	case o.Within < step || o.Within > 6*time.Hour:
-		return usage(fmt.Errorf("--within %s: write a time from %v, which is between two scrapes, to 6h", o.within, step))
-	case o.Days < 0 || o.Days > 3660:
-		return usage(fmt.Errorf("--days %d: write a number from 1 to 3660", o.Days))
+		return usageError(fmt.Errorf("--within %s %w", o.detectWithin, err))
+	case o.DetectionDeadline < step || o.DetectionDeadline > 6*time.Hour:
+		return usageError(fmt.Errorf("--within %s: write a time from %v, which is between two scrapes, to 6h", o.detectWithin, step))
+	case o.HealthyDays < 0 || o.HealthyDays > 3660:
+		return usageError(fmt.Errorf("--days %d: write a number from 1 to 3660", o.HealthyDays))
 	case o.Runs < 1 || o.Runs > 1000:
-		return usage(fmt.Errorf("--runs %d: write a number from 1 to 1000", o.Runs))
-	case o.judge && len(spec.Alerts) == 0:
-		return usage(fmt.Errorf("--judge: %s names no rules; name their file with --alerts", spec.Name))
-	case o.json == "-" && !o.judge:
-		return usage(errors.New("--json -: stdout has the rules; name a file"))
+		return usageError(fmt.Errorf("--runs %d: write a number from 1 to 1000", o.Runs))
+	case o.evaluateRules && len(spec.Alerts) == 0:
+		return usageError(fmt.Errorf("--judge: %s names no rules; name their file with --alerts", spec.Name))
+	case o.jsonPath == "-" && !o.evaluateRules:
+		return usageError(errors.New("--json -: stdout has the rules; name a file"))
 	case len(spec.Topics) == 0 || len(spec.Producers) == 0:
-		return usage(fmt.Errorf("scenario %s has no producer that writes to a topic, so there is nothing to watch", spec.Name))
+		return usageError(fmt.Errorf("scenario %s has no producer that writes to a topic, so there is nothing to watch", spec.Name))
 	}
 	return nil
 }
 
-func (s *session) alerts(ctx context.Context, names []string, o *alertsOptions) error {
-	specs, err := s.readScenarios(names, o.set)
+func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOptions) error {
+	specs, err := s.readScenarios(names, o.overrides)
 	if err != nil {
 		return err
 	}
 	spec := specs[0]
-	o.judge, o.Stock = o.judge || len(s.rules) > 0, &s.stock
-	if err := o.check(spec); err != nil {
+	o.evaluateRules, o.Cache = o.evaluateRules || len(s.alertRuleFiles) > 0, &s.incidentCache
+	if err := o.validate(spec); err != nil {
 		return err
 	}
-	file, err := s.files.create(o.json)
+	file, err := s.files.create(o.jsonPath)
 	if err != nil {
 		return err
 	}
 	if !o.quiet {
-		said := time.Now()
-		o.Progress = func(what string, done, total int) {
-			if time.Since(said) > 5*time.Second {
-				s.say("%s: %s, %d of %d", spec.Name, what, done, total)
-				said = time.Now()
+		lastProgress := time.Now()
+		o.Progress = func(stage string, done, total int) {
+			if time.Since(lastProgress) > 5*time.Second {
+				s.logf("%s: %s, %d of %d", spec.Name, stage, done, total)
+				lastProgress = time.Now()
 			}
 		}
 	}
-	text, q, err := o.drill(ctx, spec)
+	text, q, err := o.generateOrEvaluateRules(ctx, spec)
 	if err != nil {
-		return broken(ctx, err)
+		return wrapIfInterrupted(ctx, err)
 	}
-	asJSON := func(w io.Writer) error {
+	writeJSON := func(w io.Writer) error {
 		encoder := json.NewEncoder(w)
 		encoder.SetEscapeHTML(false)
 		encoder.SetIndent("", "  ")
 		return encoder.Encode(q)
 	}
 	switch {
-	case o.json == "-":
-		return asJSON(s.stdout)
-	case o.judge:
-		err = render.Quality(s.stdout, q, s.terminalOptions())
+	case o.jsonPath == "-":
+		return writeJSON(s.stdout)
+	case o.evaluateRules:
+		err = render.WriteAlertQuality(s.stdout, q, s.terminalOptions())
 	case o.quiet:
 		_, err = io.WriteString(s.stdout, text)
 	default:
 		_, err = io.WriteString(s.stdout, text)
-		err = errors.Join(err, render.Quality(s.stderr, q, render.TerminalOptions{Width: s.width()}))
+		err = errors.Join(err, render.WriteAlertQuality(s.stderr, q, render.TerminalOptions{Width: s.outputWidth()}))
 	}
-	return errors.Join(err, file.commitBy(asJSON))
+	return errors.Join(err, file.commitWith(writeJSON))
 }
 
-// drill writes rules for a scenario or judges its own, and says how good they are.
-func (o *alertsOptions) drill(ctx context.Context, spec *scenario.Spec) (text string, q *quality.Quality, err error) {
+// generateOrEvaluateRules generates alert rules for spec, or evaluates the scenario's own rules if
+// o.evaluateRules is set. It returns the generated rule file, if any, and the quality of the rules.
+func (o *alertsOptions) generateOrEvaluateRules(ctx context.Context, spec *scenario.Spec) (text string, q *quality.Quality, err error) {
 	d, err := drill.New(ctx, spec, o.Options)
 	if err != nil {
 		return "", nil, err
 	}
-	if !o.judge {
-		return d.Write(ctx)
+	if !o.evaluateRules {
+		return d.GenerateRules(ctx)
 	}
-	rules, _ := alerts.Read(spec.Alerts) // whose problems were the scenario's
-	q, err = d.Judge(ctx, rules)
+	rules, _ := alerts.Read(spec.Alerts) // rule errors were reported when the scenario was parsed
+	q, err = d.EvaluateRules(ctx, rules)
 	return "", q, err
 }

@@ -12,7 +12,7 @@ import (
 
 func (s *session) boundsCommand() *cobra.Command {
 	var set []string
-	var jsonTo string
+	var jsonPath string
 	cmd := &cobra.Command{
 		Use:   "bounds FILE|NAME",
 		Short: "Print upper bounds of what a scenario can cost",
@@ -23,42 +23,42 @@ func (s *session) boundsCommand() *cobra.Command {
 			"With --json - stdout is the JSON alone.",
 		Example: "  kafkasim bounds leader-crash-acks-1\n" +
 			"  kafkasim bounds mine.yaml --set producers.playback.config.acks=all",
-		Args: arguments(1, 1),
+		Args: argCountBetween(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return s.bounds(args, set, jsonTo)
+			return s.runBounds(args, set, jsonPath)
 		},
 	}
-	setFlag(cmd, &set)
-	cmd.Flags().StringVar(&jsonTo, "json", "", "write the bounds as JSON to `FILE`, or to stdout if that is -")
+	addSetFlag(cmd, &set)
+	cmd.Flags().StringVar(&jsonPath, "json", "", "write the bounds as JSON to `FILE`, or to stdout if that is -")
 	return cmd
 }
 
-// bounds reads a scenario and writes its bounds: the table to stdout, or the JSON
-// there instead, or the JSON to its file beside the table.
-func (s *session) bounds(names, set []string, jsonTo string) error {
-	texts, err := s.texts(names, set)
+// runBounds reads a scenario and prints its upper bounds as a table. If jsonPath is "-", it prints
+// JSON instead; if jsonPath names a file, it also writes JSON to that file.
+func (s *session) runBounds(names, set []string, jsonPath string) error {
+	texts, err := s.readScenarioTexts(names, set)
 	if err != nil {
 		return err
 	}
-	specs, err := s.parseAll(texts, text.parseBounded)
+	specs, err := s.parseAll(texts, scenarioText.parseForBounds)
 	if err != nil {
 		return err
 	}
-	report := bounds.Of(specs[0])
-	if jsonTo == "-" {
+	report := bounds.Compute(specs[0])
+	if jsonPath == "-" {
 		return s.printJSON(report)
 	}
-	file, err := s.files.create(jsonTo)
+	file, err := s.files.create(jsonPath)
 	if err != nil {
 		return err
 	}
-	unwritten := file.commitBy(func(w io.Writer) error { return indentedJSON(w, report) })
-	return errors.Join(unwritten, s.print(report.Text(s.width())))
+	writeErr := file.commitWith(func(w io.Writer) error { return writeIndentedJSON(w, report) })
+	return errors.Join(writeErr, s.print(report.Text(s.outputWidth())))
 }
 
-// parseBounded parses a scenario that is to be bounded. What keeps several clusters from
-// being run keeps nobody from adding up what they move.
-func (t text) parseBounded() (*scenario.Spec, []scenario.Problem) {
+// parseForBounds parses a scenario for `kafkasim bounds`. For a scenario with several clusters it
+// ignores problems that only prevent simulation, because the traffic can still be added up.
+func (t scenarioText) parseForBounds() (*scenario.Spec, []scenario.Problem) {
 	spec, problems := t.parse()
 	switch {
 	case spec == nil || len(problems) > 0 && len(spec.Clusters) == 1:
@@ -66,5 +66,5 @@ func (t text) parseBounded() (*scenario.Spec, []scenario.Problem) {
 	case len(spec.Clusters) > 1:
 		return spec, nil
 	}
-	return spec, spec.UnsupportedBy(scenario.BatchPlane) // bounds are of what that one does
+	return spec, spec.UnsupportedBy(scenario.BatchModel) // the bounds describe the batch model's behavior
 }

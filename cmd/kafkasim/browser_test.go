@@ -21,11 +21,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// browser is Debian's chromium. Without it the test is skipped, or fails where
-// KAFKASIM_REQUIRE_CHROMIUM=1 says that it must be there.
-func browser(t *testing.T) string {
+// requireChromium returns the path of the chromium binary. If it is not installed, the test is
+// skipped, or fails if KAFKASIM_REQUIRE_CHROMIUM=1.
+func requireChromium(t *testing.T) string {
 	t.Helper()
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	path, err := exec.LookPath("chromium")
 	if err != nil {
 		if os.Getenv("KAFKASIM_REQUIRE_CHROMIUM") == "1" {
@@ -36,10 +36,10 @@ func browser(t *testing.T) string {
 	return path
 }
 
-// look is what a browser's eye finds in a page: it is added to a copy of the page,
-// which stands in a frame, for no window of chromium is narrower than 500. Its
-// findings are read from the page around the frame.
-const look = `<script>
+// inspectionScript is appended to a copy of a report page to find elements that overflow. The page
+// is shown in an iframe, because Chromium's window cannot be narrower than 500 pixels. The script
+// writes its findings as JSON into the parent page.
+const inspectionScript = `<script>
 const found = [];
 const name = e => e.tagName + (e.id ? "#" + e.id : "") + " " + JSON.stringify((e.textContent || "").trim().slice(0, 60));
 const width = document.documentElement.clientWidth;
@@ -66,28 +66,29 @@ told.textContent += JSON.stringify({width: width, figures: document.querySelecto
 </script>
 `
 
-// A sight is what look found.
-type sight struct {
+// A pageInspection holds what inspectionScript found at one window width: the counts of figures,
+// text labels and tooltips (Spots), and the layout problems (Found).
+type pageInspection struct {
 	Width, Figures, Texts, Spots int
 	Found                        []string
 }
 
-// seen shows a page on a telephone and on a desktop, and returns what is wrong with it by the
-// width of the window.
-func seen(t *testing.T, chromium, page string) map[int]sight {
+// inspectPage renders a page in Chromium at phone and desktop widths and returns the findings by
+// width.
+func inspectPage(t *testing.T, chromium, page string) map[int]pageInspection {
 	t.Helper()
 	widths := []int{400, 1280}
-	text := content(t, page)
+	text := mustReadFile(t, page)
 	if strings.Contains(text, "<script") {
 		t.Errorf("%s has a script", page)
 	}
 	path := filepath.Join(t.TempDir(), "page.html")
-	around := `<!DOCTYPE html><meta charset="utf-8"><pre id="found"></pre>`
+	wrapper := `<!DOCTYPE html><meta charset="utf-8"><pre id="found"></pre>`
 	for _, width := range widths {
-		around += fmt.Sprintf("<iframe style=\"width:%dpx;height:1000px;border:0\" srcdoc=\"%s\"></iframe>",
-			width, html.EscapeString(strings.Replace(text, "</body>", look+"</body>", 1)))
+		wrapper += fmt.Sprintf("<iframe style=\"width:%dpx;height:1000px;border:0\" srcdoc=\"%s\"></iframe>",
+			width, html.EscapeString(strings.Replace(text, "</body>", inspectionScript+"</body>", 1)))
 	}
-	if err := os.WriteFile(path, []byte(around), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(wrapper), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -106,30 +107,31 @@ func seen(t *testing.T, chromium, page string) map[int]sight {
 			t.Errorf("%s: the console says: %s", page, line)
 		}
 	}
-	_, after, there := strings.Cut(stdout.String(), `<pre id="found">`)
-	told, _, _ := strings.Cut(after, "</pre>")
-	sights := map[int]sight{}
-	for all := json.NewDecoder(strings.NewReader(html.UnescapeString(told))); all.More(); {
-		var s sight
-		if err := all.Decode(&s); err != nil {
-			t.Fatalf("the page tells nothing: %v\n%s", err, told)
+	_, after, ok := strings.Cut(stdout.String(), `<pre id="found">`)
+	findings, _, _ := strings.Cut(after, "</pre>")
+	inspections := map[int]pageInspection{}
+	for decoder := json.NewDecoder(strings.NewReader(html.UnescapeString(findings))); decoder.More(); {
+		var s pageInspection
+		if err := decoder.Decode(&s); err != nil {
+			t.Fatalf("the page tells nothing: %v\n%s", err, findings)
 		}
-		sights[s.Width] = s
+		inspections[s.Width] = s
 	}
-	if !there || len(sights) != len(widths) {
-		t.Fatalf("windows of %v tell %s", widths, told)
+	if !ok || len(inspections) != len(widths) {
+		t.Fatalf("windows of %v tell %s", widths, findings)
 	}
-	return sights
+	return inspections
 }
 
-// likeKafka is a program whose real Kafka is the model with other random numbers.
-func likeKafka() program {
+// programWithSimulatedKafka returns a program that fakes measurements on real Kafka by running the
+// simulator with another seed.
+func programWithSimulatedKafka() program {
 	p := fakeProgram()
 	p.simulate = models.Simulate
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
-		own := *spec
-		own.Replications, own.Seed = o.repetitions, o.seed
-		set, err := models.Simulate(ctx, &own, models.Options{Plane: "auto", Workers: 1, Version: version})
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+		measured := *spec
+		measured.Replications, measured.Seed = o.repetitions, o.seed
+		set, err := models.Simulate(ctx, &measured, models.Options{Plane: "auto", Workers: 1, Version: version})
 		set.Origin, set.Plane, set.Fingerprints = result.Measured, "kafka", nil
 		return set, err
 	}
@@ -137,9 +139,9 @@ func likeKafka() program {
 	return p
 }
 
-// crowded is a scenario with long names, several groups, many faults of which some
-// find nobody, and objectives of every verdict.
-const crowded = `scenario: a-scenario-with-a-name-that-is-much-longer-than-anybody-would-like-to-read-on-a-telephone
+// crowdedScenario stresses the report layout with long names, several groups, many faults (some
+// without a live target) and objectives with every verdict.
+const crowdedScenario = `scenario: a-scenario-with-a-name-that-is-much-longer-than-anybody-would-like-to-read-on-a-telephone
 description: Everything breaks, one after the other, and several times.
 duration: 30 s
 drain: 20 s
@@ -170,8 +172,8 @@ objectives:
   - max(lag.drain{group=viewing-history-of-everybody-who-ever-watched-anything}) < 1 ms
 `
 
-// scaled has an autoscaler that often changes its mind.
-const scaled = `scenario: scaled
+// autoscalingScenario has an autoscaler that scales up and down frequently.
+const autoscalingScenario = `scenario: scaled
 duration: 1 min
 replications: 2
 cluster: {brokers: 3}
@@ -182,25 +184,25 @@ consumers:
      scale_up_above: 60 %, scale_down_below: 59 %, min: 1, max: 9, interval: 1 s, cooldown: 2 s}}
 `
 
-// TestPagesInABrowser shows every kind of page to a browser, on a desktop and on a
-// telephone: nothing is written to the console, nothing reaches out of the window or
-// out of what it stands in, and no text of a figure leaves its paper.
-func TestPagesInABrowser(t *testing.T) {
-	chromium := browser(t)
+// TestReportsRenderInBrowser renders every kind of report at desktop and phone widths. It checks
+// that nothing is logged to the console, no element overflows the window or its container, and no
+// label extends beyond its figure.
+func TestReportsRenderInBrowser(t *testing.T) {
+	chromium := requireChromium(t)
 	dir := t.TempDir()
-	path, scales := filepath.Join(dir, "crowded.yaml"), filepath.Join(dir, "scaled.yaml")
-	if err := errors.Join(os.WriteFile(path, []byte(crowded), 0o600), os.WriteFile(scales, []byte(scaled), 0o600)); err != nil {
+	path, autoscalingPath := filepath.Join(dir, "crowded.yaml"), filepath.Join(dir, "scaled.yaml")
+	if err := errors.Join(os.WriteFile(path, []byte(crowdedScenario), 0o600), os.WriteFile(autoscalingPath, []byte(autoscalingScenario), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
 		name    string
-		figures int // at least
+		figures int // minimum number of figures
 		args    []string
 	}{
 		{"loss", 15, []string{"run", "leader-pause-15s", "--replications", "3"}},
 		{"one", 10, []string{"run", "healthy-baseline", "--replications", "1"}},
 		{"crowded", 15, []string{"run", path}},
-		{"scaled", 10, []string{"run", scales}},
+		{"scaled", 10, []string{"run", autoscalingPath}},
 		{"compared", 2, []string{"compare", "frozen-leader", "--set-b", "producers.playback.config.acks=all", "--runs", "3"}},
 		{"varied", 2, []string{"compare", path, "--vary", "consumers.search.members=1,2"}},
 		{"measured", 10, []string{"measure", "consumer-crash-eager", "--repetitions", "2"}},
@@ -210,44 +212,44 @@ func TestPagesInABrowser(t *testing.T) {
 			t.Parallel()
 			page := filepath.Join(dir, c.name+".html")
 			var stdout, stderr strings.Builder
-			code := likeKafka().run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout, &stderr)
-			if code == exitBroken || code == exitUsage || code == exitInvalid {
+			code := programWithSimulatedKafka().run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout, &stderr)
+			if code == exitRuntimeError || code == exitUsage || code == exitInvalid {
 				t.Fatalf("exit code %d: %s", code, stderr.String())
 			}
-			keepPage(t, page)
-			for width, s := range seen(t, chromium, page) {
+			savePageForReview(t, page)
+			for width, s := range inspectPage(t, chromium, page) {
 				if s.Figures < c.figures || s.Texts < 10*s.Figures || s.Spots < 10 {
 					t.Errorf("a window of %d shows %d figures with %d texts and %d values to point at", width, s.Figures, s.Texts, s.Spots)
 				}
-				for _, wrong := range s.Found {
-					t.Errorf("%d wide: %s", width, wrong)
+				for _, problem := range s.Found {
+					t.Errorf("%d wide: %s", width, problem)
 				}
 			}
 		})
 	}
 }
 
-// keepPage leaves a page in $PAGES for a person to look at.
-func keepPage(t *testing.T, page string) {
+// savePageForReview copies a page to the directory $PAGES, if set, for manual inspection.
+func savePageForReview(t *testing.T, page string) {
 	t.Helper()
 	if dir := os.Getenv("PAGES"); dir != "" {
-		if err := os.WriteFile(filepath.Join(dir, filepath.Base(page)), []byte(content(t, page)), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(page)), []byte(mustReadFile(t, page)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// TestTheEyeSeesWhatIsWrong: a page with a script that fails, a word that is too
-// long, and a text outside of its figure are found out.
-func TestTheEyeSeesWhatIsWrong(t *testing.T) {
-	chromium := browser(t)
+// TestPageInspectionDetectsOverflow checks that inspectPage reports a line that is too wide and a
+// label outside its figure.
+func TestPageInspectionDetectsOverflow(t *testing.T) {
+	chromium := requireChromium(t)
 	page := filepath.Join(t.TempDir(), "bad.html")
 	bad := `<!DOCTYPE html><meta name="viewport" content="width=device-width"><body><p style="white-space:nowrap">` + strings.Repeat("wide ", 200) +
 		`</p><svg viewBox="0 0 100 20" width="100"><text x="90" y="10">outside</text></svg></body>`
 	if err := os.WriteFile(page, []byte(bad), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	text := strings.Join(seen(t, chromium, page)[400].Found, "\n")
+	text := strings.Join(inspectPage(t, chromium, page)[400].Found, "\n")
 	for _, want := range []string{`the page is \d+ wide, its window 400`, `P "wide .* needs`, `"outside" leaves the paper`} {
 		if !regexp.MustCompile(want).MatchString(text) {
 			t.Errorf("nobody saw %s in:\n%s", want, text)

@@ -11,23 +11,24 @@ import (
 
 // reportBug prints one line about a defect of kafkasim, and the command that reproduces it.
 // KAFKASIM_DEBUG=1 adds the stack trace or the last events.
-func (s *session) reportBug(found *bug.Error, args []string) {
-	s.say("kafkasim: this is a bug in kafkasim %s, not a problem with your input: %s", version, found.Summary)
-	s.say("To reproduce it: KAFKASIM_DEBUG=1 %s", commandLine(args))
-	if s.getenv("KAFKASIM_DEBUG") == "1" && found.Details != "" {
-		s.say("%s", strings.TrimSpace(found.Details))
+func (s *session) reportBug(bugErr *bug.Error, args []string) {
+	s.logf("kafkasim: this is a bug in kafkasim %s, not a problem with your input: %s", version, bugErr.Summary)
+	s.logf("To reproduce it: KAFKASIM_DEBUG=1 %s", commandLine(args))
+	if s.getenv("KAFKASIM_DEBUG") == "1" && bugErr.Details != "" {
+		s.logf("%s", strings.TrimSpace(bugErr.Details))
 	}
 }
 
-// commandLine quotes args for a shell, with secrets masked.
+// commandLine returns the kafkasim command line for args, quoted for a shell and with secrets
+// masked.
 func commandLine(args []string) string {
 	words := []string{"kafkasim"}
 	for _, arg := range args {
 		flag := ""
-		if name, value, found := strings.Cut(arg, "="); found && strings.HasPrefix(arg, "--") {
+		if name, value, ok := strings.Cut(arg, "="); ok && strings.HasPrefix(arg, "--") {
 			flag, arg = name+"=", value
 		}
-		words = append(words, result.Quoted(flag+maskSecrets(arg)))
+		words = append(words, result.ShellQuote(flag+maskSecrets(arg)))
 	}
 	return strings.Join(words, " ")
 }
@@ -38,7 +39,7 @@ func maskSecrets(arg string) string {
 		address.User = nil
 		return address.String()
 	}
-	if override, err := parse.ParseOverride(arg); err == nil && override.Secret() {
+	if override, err := parse.ParseOverride(arg); err == nil && override.ContainsSecret() {
 		return override.Path + "=********"
 	}
 	return arg

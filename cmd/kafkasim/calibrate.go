@@ -20,23 +20,23 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A healthMeasurer measures a healthy cluster for a calibration.
-type healthMeasurer func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (calibrate.Measurement, error)
+// A measureHealthyFunc measures a real, fault-free Kafka cluster for a calibration.
+type measureHealthyFunc func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error)
 
-// calibrateFlags are the flags of `kafkasim calibrate`.
+// calibrateFlags holds the flags of `kafkasim calibrate`.
 type calibrateFlags struct {
-	out, plot, json string   // files, "-" for stdout, or ""
-	from            []string // files of what was measured before
-	base            string
-	repetitions     int
-	seed            uint64
-	image, keep     string
-	quiet           bool
-	parallel        int
+	profilePath, plotPath, jsonPath string   // output files; "-" for stdout, "" for none
+	inputPaths                      []string // files with earlier measurements
+	baseProfile                     string
+	repetitions                     int
+	seed                            uint64
+	image, artifactDir              string
+	quiet                           bool
+	parallel                        int
 }
 
-// calibrationRepetitions are enough for figures of some per cent: within one, each
-// level of load lasts ten seconds.
+// calibrationRepetitions is the default number of measurements per calibration. One is enough for
+// an accuracy of a few percent, because each load level lasts ten seconds.
 const calibrationRepetitions = 1
 
 func (s *session) calibrateCommand() *cobra.Command {
@@ -52,114 +52,118 @@ func (s *session) calibrateCommand() *cobra.Command {
 			"It needs a Docker engine and an image, as `kafkasim measure` does, takes about two minutes, waits\n" +
 			"for the machine to be at rest, and wants it for itself.",
 		Example: "  kafkasim calibrate --out profile.yaml --plot fitted.svg",
-		Args:    arguments(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return s.calibrateMachine(cmd.Context(), &o) },
+		Args:    argCountBetween(0, 0),
+		RunE:    func(cmd *cobra.Command, _ []string) error { return s.runCalibrate(cmd.Context(), &o) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.out, "out", "", "write the profile to `FILE`, or to stdout instead of the table if that is -")
-	flags.StringVar(&o.plot, "plot", "", "draw fitted against measured latencies into `FILE`, an SVG or a PNG by its name")
-	flags.StringVar(&o.json, "json", "", "write what was measured as JSON to `FILE`")
-	flags.StringArrayVar(&o.from, "from", nil, "fit to earlier measurements instead of measuring: a `FILE` from --json (repeatable), or one profile.yaml to fit again")
-	flags.StringVar(&o.base, "base", "container", "the profile that the fit begins with, a `NAME` or a file: what is not found stays as in it")
+	flags.StringVar(&o.profilePath, "out", "", "write the profile to `FILE`, or to stdout instead of the table if that is -")
+	flags.StringVar(&o.plotPath, "plot", "", "draw fitted against measured latencies into `FILE`, an SVG or a PNG by its name")
+	flags.StringVar(&o.jsonPath, "json", "", "write what was measured as JSON to `FILE`")
+	flags.StringArrayVar(&o.inputPaths, "from", nil, "fit to earlier measurements instead of measuring: a `FILE` from --json (repeatable), or one profile.yaml to fit again")
+	flags.StringVar(&o.baseProfile, "base", "container", "the profile that the fit begins with, a `NAME` or a file: what is not found stays as in it")
 	flags.IntVar(&o.repetitions, "repetitions", calibrationRepetitions, "how often the cluster is measured, a `NUMBER`, each time a new one")
 	flags.Uint64Var(&o.seed, "seed", 1, "the seed of the load and of the simulations, a `NUMBER`")
 	flags.StringVar(&o.image, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.keep, "keep", "", "keep the raw artefacts of the measurement in `DIR`")
+	flags.StringVar(&o.artifactDir, "keep", "", "keep the raw artefacts of the measurement in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
 	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "run a `NUMBER` of simulations at a time; the profile does not depend on it")
 	return cmd
 }
 
-// check refuses flags that make no sense, before anything runs.
-func (o *calibrateFlags) check() error {
+// validate returns a usage error if the flags are invalid. It is called before anything is
+// measured.
+func (o *calibrateFlags) validate() error {
 	switch {
 	case o.repetitions < 1:
-		return usage(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
+		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
 	case o.parallel < 1:
-		return usage(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
-	case o.plot != "" && !strings.HasSuffix(o.plot, ".svg") && !strings.HasSuffix(o.plot, ".png"):
-		return usage(fmt.Errorf("--plot %s: the name must end in .svg or .png", o.plot))
-	case o.json == "-":
-		return usage(errors.New("--json -: what was measured goes to a file; name it"))
-	case len(o.from) > 0 && o.json != "":
-		return usage(errors.New("--json writes what is measured, and --from measures nothing; give one of them"))
+		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
+	case o.plotPath != "" && !strings.HasSuffix(o.plotPath, ".svg") && !strings.HasSuffix(o.plotPath, ".png"):
+		return usageError(fmt.Errorf("--plot %s: the name must end in .svg or .png", o.plotPath))
+	case o.jsonPath == "-":
+		return usageError(errors.New("--json -: what was measured goes to a file; name it"))
+	case len(o.inputPaths) > 0 && o.jsonPath != "":
+		return usageError(errors.New("--json writes what is measured, and --from measures nothing; give one of them"))
 	}
 	return nil
 }
 
-// calibrateMachine measures, fits and writes.
-func (s *session) calibrateMachine(ctx context.Context, o *calibrateFlags) error {
-	if err := o.check(); err != nil {
+// runCalibrate measures a healthy cluster or reads earlier measurements, fits a hardware profile to
+// them and writes the requested outputs.
+func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
+	if err := o.validate(); err != nil {
 		return err
 	}
-	base, err := s.profile(o.base)
+	base, err := s.loadProfile(o.baseProfile)
 	if err != nil {
 		return err
 	}
-	older, err := s.older(o.from)
+	previous, err := s.profileToRefit(o.inputPaths)
 	if err != nil {
 		return err
 	}
-	places := map[string]*file{}
-	for _, path := range []string{o.out, o.plot, o.json} {
-		if places[path], err = s.files.create(path); err != nil {
+	outputs := map[string]*outputFile{}
+	for _, path := range []string{o.profilePath, o.plotPath, o.jsonPath} {
+		if outputs[path], err = s.files.create(path); err != nil {
 			return err
 		}
 	}
 	options := fitOptions(base.Hardware, s.simulate, o.seed, o.parallel, o.image)
 	var measured []calibrate.Measurement
-	if older == nil {
-		if measured, err = s.healthyRuns(ctx, o); err != nil {
-			return broken(ctx, err)
+	if previous == nil {
+		if measured, err = s.collectMeasurements(ctx, o); err != nil {
+			return wrapIfInterrupted(ctx, err)
 		}
-		// Before the fit, which can be made again.
-		if err := places[o.json].commitBy(func(w io.Writer) error { return measured[0].WriteJSON(w) }); err != nil {
+		// Save the measurement before fitting, so that a failed fit can be repeated without
+		// measuring again.
+		if err := outputs[o.jsonPath].commitWith(func(w io.Writer) error { return measured[0].WriteJSON(w) }); err != nil {
 			return err
 		}
 	}
 	if !o.quiet {
 		options.Progress = func(n int) {
 			if n%10 < 2 {
-				s.say("calibration: %d simulations so far", n)
+				s.logf("calibration: %d simulations so far", n)
 			}
 		}
 	}
 	var p *calibrate.Profile
-	if older == nil {
+	if previous == nil {
 		p, err = calibrate.Fit(ctx, measured, options)
 	} else {
-		p, err = calibrate.Again(ctx, older, options)
+		p, err = calibrate.Refit(ctx, previous, options)
 	}
 	if err != nil {
-		return broken(ctx, fmt.Errorf("calibration: %w", err))
+		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
 	}
-	return s.writeProfile(p, o, places)
+	return s.writeProfile(p, o, outputs)
 }
 
-// older is the profile that is to be fitted again, or nil: the one file that is fitted
-// to, where that is a profile and not what was measured.
-func (s *session) older(from []string) (*calibrate.Profile, error) {
-	if len(from) != 1 || !(strings.HasSuffix(from[0], ".yaml") || strings.HasSuffix(from[0], ".yml")) {
+// profileToRefit returns the hardware profile to fit again if paths names exactly one YAML file.
+// Otherwise the paths are measurements, and it returns nil.
+func (s *session) profileToRefit(paths []string) (*calibrate.Profile, error) {
+	if len(paths) != 1 || !(strings.HasSuffix(paths[0], ".yaml") || strings.HasSuffix(paths[0], ".yml")) {
 		return nil, nil //nolint:nilnil // there is none
 	}
-	return s.profile(from[0])
+	return s.loadProfile(paths[0])
 }
 
-// healthyRuns measures, or reads what was measured: one measurement a file.
-func (s *session) healthyRuns(ctx context.Context, o *calibrateFlags) ([]calibrate.Measurement, error) {
-	if len(o.from) == 0 {
+// collectMeasurements reads one measurement from each --from file. Without --from, it measures a
+// healthy cluster.
+func (s *session) collectMeasurements(ctx context.Context, o *calibrateFlags) ([]calibrate.Measurement, error) {
+	if len(o.inputPaths) == 0 {
 		log := io.Writer(s.stderr)
 		if o.quiet {
 			log = io.Discard
 		}
-		m, err := s.healthy(ctx, calibrate.Healthy(), kafkaOptions{
-			image: o.image, repetitions: o.repetitions, seed: o.seed, java: true, keep: o.keep, log: log,
+		m, err := s.measureHealthy(ctx, calibrate.HealthyScenario(), realKafkaOptions{
+			image: o.image, repetitions: o.repetitions, seed: o.seed, includeJavaClients: true, artifactDir: o.artifactDir, log: log,
 		})
 		return []calibrate.Measurement{m}, err
 	}
-	measured := make([]calibrate.Measurement, len(o.from))
-	for i, path := range o.from {
-		text, err := s.files.read(path, maxSource)
+	measured := make([]calibrate.Measurement, len(o.inputPaths))
+	for i, path := range o.inputPaths {
+		text, err := s.files.read(path, maxInputBytes)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read what was measured: %w", err)
 		}
@@ -170,84 +174,85 @@ func (s *session) healthyRuns(ctx context.Context, o *calibrateFlags) ([]calibra
 	return measured, nil
 }
 
-// fitOptions are those of a fit for the machine that this runs on, which begins
-// with a profile but for the number of cores.
-func fitOptions(base scenario.Hardware, simulate models.Simulator, seed uint64, parallel int, from string) calibrate.Options {
-	machine := calibrate.ThisMachine()
+// fitOptions returns the options for fitting a hardware profile to the local machine. The fit
+// starts from base, with the core count replaced by that of the local machine.
+func fitOptions(base scenario.Hardware, simulate models.Simulator, seed uint64, parallel int, imageName string) calibrate.Options {
+	machine := calibrate.LocalMachine()
 	base.Cores = machine.Cores
 	return calibrate.Options{
-		Base: base, Simulate: calibrate.Simulate(simulate), Seed: seed, Workers: parallel,
+		Base: base, Simulate: calibrate.SimulateFunc(simulate), Seed: seed, Workers: parallel,
 		Provenance: calibrate.Provenance{
-			Program: version, Machine: machine, Image: from, Kafka: image.DefaultKafka(calibrate.Healthy().Clusters[0].Version),
+			ProgramVersion: version, Machine: machine, Image: imageName, KafkaVersion: image.DefaultKafkaVersion(calibrate.HealthyScenario().Clusters[0].Version),
 		},
 	}
 }
 
-// writeProfile writes everything that was asked for. What cannot be written in one
-// place is still written in the others.
-func (s *session) writeProfile(p *calibrate.Profile, o *calibrateFlags, places map[string]*file) error {
-	var profile, words bytes.Buffer
-	if err := errors.Join(p.Write(&profile), p.WriteText(&words)); err != nil {
+// writeProfile writes the profile in every requested format. A failure to write one output does not
+// prevent the others from being written.
+func (s *session) writeProfile(p *calibrate.Profile, o *calibrateFlags, outputs map[string]*outputFile) error {
+	var profile, summary bytes.Buffer
+	if err := errors.Join(p.Write(&profile), p.WriteText(&summary)); err != nil {
 		return err
 	}
-	var unwritten []error
-	unwritten = append(unwritten,
-		places[o.out].commitBy(p.Write),
-		places[o.plot].commitBy(func(w io.Writer) error {
-			if strings.HasSuffix(o.plot, ".png") {
-				return p.Figure().WritePNG(w)
+	var writeErrs []error
+	writeErrs = append(writeErrs,
+		outputs[o.profilePath].commitWith(p.Write),
+		outputs[o.plotPath].commitWith(func(w io.Writer) error {
+			if strings.HasSuffix(o.plotPath, ".png") {
+				return p.Plot().WritePNG(w)
 			}
-			return p.Figure().WriteSVG(w)
+			return p.Plot().WriteSVG(w)
 		}))
-	shown := words.Bytes()
-	if o.out == "-" {
-		shown = profile.Bytes()
+	output := summary.Bytes()
+	if o.profilePath == "-" {
+		output = profile.Bytes()
 		if !o.quiet {
-			s.say("%s", strings.TrimRight(words.String(), "\n"))
+			s.logf("%s", strings.TrimRight(summary.String(), "\n"))
 		}
 	}
-	_, err := s.stdout.Write(shown)
-	return errors.Join(append(unwritten, err)...)
+	_, err := s.stdout.Write(output)
+	return errors.Join(append(writeErrs, err)...)
 }
 
-// profile finds a hardware profile: a file, or one that comes with the program.
-func (s *session) profile(name string) (*calibrate.Profile, error) {
-	source, err := s.files.read(name, maxSource)
+// loadProfile reads the hardware profile from the named file, or falls back to the built-in profile
+// of that name.
+func (s *session) loadProfile(name string) (*calibrate.Profile, error) {
+	source, err := s.files.read(name, maxInputBytes)
 	if errors.Is(err, fs.ErrNotExist) {
-		shipped, found := scenario.HardwareSource(name)
+		builtin, found := scenario.HardwareSource(name)
 		if !found {
-			return nil, usage(fmt.Errorf("there is no file and no profile %s", name))
+			return nil, usageError(fmt.Errorf("there is no file and no profile %s", name))
 		}
-		source, err = shipped, nil
+		source, err = builtin, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the profile: %w", err)
 	}
 	p, err := calibrate.Read(name, source)
 	if err != nil {
-		return nil, &codedError{exitInvalid, err}
+		return nil, &exitError{exitInvalid, err}
 	}
 	return p, nil
 }
 
-// machineFor is what a verification predicts with: the profile that it names, or
-// this machine's, calibrated now.
-func (s *session) machineFor(ctx context.Context, o calibrateOptions) (*calibrated, error) {
-	if o.hardware != "" {
-		p, err := s.profile(o.hardware)
+// hardwareForVerify returns the hardware that `kafkasim verify` simulates: the profile named by
+// --hardware, or else the result of calibrating the local machine now.
+func (s *session) hardwareForVerify(ctx context.Context, o calibrateOptions) (*calibratedHardware, error) {
+	if o.hardwareProfile != "" {
+		p, err := s.loadProfile(o.hardwareProfile)
 		if err != nil {
 			return nil, err
 		}
-		return drawn(p, o, o.hardware), nil
+		return sampleHardware(p, o, o.hardwareProfile), nil
 	}
-	base, err := s.profile("container")
+	base, err := s.loadProfile("container")
 	if err != nil {
 		return nil, err
 	}
 	options := fitOptions(base.Hardware, s.simulate, o.seed, o.parallel, o.image)
 	o.progress("measuring a healthy cluster")
-	m, err := s.healthy(ctx, calibrate.Healthy(), kafkaOptions{
-		image: o.image, repetitions: calibrationRepetitions, seed: o.seed, java: o.java, keep: o.keep, log: io.Discard, engine: saying(o.progress),
+	m, err := s.measureHealthy(ctx, calibrate.HealthyScenario(), realKafkaOptions{
+		image: o.image, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, log: io.Discard, engineLog: logFuncWriter(o.progress),
 	})
 	if err != nil {
 		return nil, err
@@ -260,36 +265,37 @@ func (s *session) machineFor(ctx context.Context, o calibrateOptions) (*calibrat
 	for _, warning := range p.Warnings {
 		o.progress("warning: " + warning)
 	}
-	return drawn(p, o, "measured here"), s.keepProfile(p, o.keep)
+	return sampleHardware(p, o, "measured here"), s.saveProfile(p, o.artifactDir)
 }
 
-// saying is a writer whose every text is said.
-type saying func(string)
+// A logFuncWriter adapts a logging function to io.Writer. Each write becomes one message.
+type logFuncWriter func(string)
 
-func (say saying) Write(text []byte) (int, error) {
-	say(strings.TrimSpace(string(text)))
+func (log logFuncWriter) Write(text []byte) (int, error) {
+	log(strings.TrimSpace(string(text)))
 	return len(text), nil
 }
 
-// keepProfile writes a profile into a directory, if there is one.
-func (s *session) keepProfile(p *calibrate.Profile, dir string) error {
+// saveProfile writes p to profile.yaml in dir. It does nothing if dir is empty.
+func (s *session) saveProfile(p *calibrate.Profile, dir string) error {
 	if dir == "" {
 		return nil
 	}
-	if err := directory(dir); err != nil {
+	if err := makeOutputDir(dir); err != nil {
 		return err
 	}
-	return s.write(filepath.Join(dir, "profile.yaml"), p.Write)
+	return s.writeFile(filepath.Join(dir, "profile.yaml"), p.Write)
 }
 
-// drawn is a profile as a verification takes it.
-func drawn(p *calibrate.Profile, o calibrateOptions, source string) *calibrated {
-	draws := o.draws
+// sampleHardware draws the hardware samples that a verification simulates from the uncertainty of
+// profile p.
+func sampleHardware(p *calibrate.Profile, o calibrateOptions, source string) *calibratedHardware {
+	draws := o.sampleCount
 	if len(p.Parameters) == 0 {
-		draws = 1 // it is taken as exact
+		draws = 1 // a profile without fitted parameters is treated as exact
 	}
-	return &calibrated{
-		draws:      p.Draws(draws, o.seed),
-		provenance: verify.Calibration{Profile: p.Hardware.Name, Source: source, Provenance: p.Lines()},
+	return &calibratedHardware{
+		samples:    p.SampleHardware(draws, o.seed),
+		provenance: verify.Calibration{Profile: p.Hardware.Name, Source: source, Provenance: p.SummaryLines()},
 	}
 }

@@ -21,20 +21,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// checkOptions are the flags of `kafkasim check`.
+// checkOptions holds the flags of `kafkasim check`.
 type checkOptions struct {
-	set        []string
-	baseline   string
-	update     bool
-	junit      string
-	summary    string
-	faults     string
-	guarantees bool // nothing is simulated
-	figures    bool
-	maxTime    time.Duration
-	plane      string
-	quiet      bool
-	parallel   int
+	overrides          []string
+	baselinePath       string
+	updateBaseline     bool
+	junitPath          string
+	summaryPath        string
+	faultSet           string
+	guaranteesOnly     bool // compare guarantees without simulating
+	failOnVersionDrift bool
+	maxTime            time.Duration
+	model              string
+	quiet              bool
+	parallel           int
 }
 
 func (s *session) checkCommand() *cobra.Command {
@@ -51,222 +51,227 @@ func (s *session) checkCommand() *cobra.Command {
 		Example: "  kafkasim check kafka/ --baseline kafka/baseline.yaml --update-baseline\n" +
 			"  kafkasim check kafka/ --baseline kafka/baseline.yaml --summary summary.md\n" +
 			"  kafkasim check payments.yaml --baseline kafka/baseline.yaml --guarantees",
-		Args: arguments(1, math.MaxInt),
+		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("seed") {
-				o.set = append(o.set, "seed="+strconv.FormatUint(seed, 10))
+				o.overrides = append(o.overrides, "seed="+strconv.FormatUint(seed, 10))
 			}
-			return s.check(cmd.Context(), args, &o)
+			return s.runCheck(cmd.Context(), args, &o)
 		},
 	}
-	setFlag(cmd, &o.set)
-	s.alertsFlag(cmd)
+	addSetFlag(cmd, &o.overrides)
+	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&o.baseline, "baseline", "", "compare with what held when `FILE` was written")
-	flags.BoolVar(&o.update, "update-baseline", false, "write the baseline instead: what holds now is what a later change is compared with")
-	flags.StringVar(&o.junit, "junit", "", "write the result as JUnit XML to `FILE`")
-	flags.StringVar(&o.summary, "summary", "", "write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"")
-	flags.StringVar(&o.faults, "faults", "own", "what breaks: `own|standard`; standard takes a fixed set of faults instead of each scenario's own")
-	flags.BoolVar(&o.guarantees, "guarantees", false, "compare guarantees alone, which takes no run")
-	flags.BoolVar(&o.figures, "figures", false, "fail also where only another version of kafkasim changed the figures")
+	flags.StringVar(&o.baselinePath, "baseline", "", "compare with what held when `FILE` was written")
+	flags.BoolVar(&o.updateBaseline, "update-baseline", false, "write the baseline instead: what holds now is what a later change is compared with")
+	flags.StringVar(&o.junitPath, "junit", "", "write the result as JUnit XML to `FILE`")
+	flags.StringVar(&o.summaryPath, "summary", "", "write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"")
+	flags.StringVar(&o.faultSet, "faults", "own", "what breaks: `own|standard`; standard takes a fixed set of faults instead of each scenario's own")
+	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare guarantees alone, which takes no run")
+	flags.BoolVar(&o.failOnVersionDrift, "figures", false, "fail also where only another version of kafkasim changed the figures")
 	flags.DurationVar(&o.maxTime, "max-time", time.Minute, "add runs until every verdict is settled, for at most this `TIME` in all")
 	flags.Uint64Var(&seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenarios'")
-	howFlags(cmd, &o.plane, &o.quiet)
+	addSimulationFlags(cmd, &o.model, &o.quiet)
 	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short")
 	return cmd
 }
 
-// refuse refuses flags that make no sense.
-func (o *checkOptions) refuse() error {
+// validate returns a usage error if the flags are invalid or conflict with each other.
+func (o *checkOptions) validate() error {
 	switch {
-	case o.faults != "own" && o.faults != "standard":
-		return usage(fmt.Errorf("--faults %s: there are own and standard", o.faults))
-	case o.baseline == "-" || o.junit == "-" || o.summary == "-":
-		return usage(errors.New("--baseline, --junit and --summary are files; name them, since stdout has the result as text"))
+	case o.faultSet != "own" && o.faultSet != "standard":
+		return usageError(fmt.Errorf("--faults %s: there are own and standard", o.faultSet))
+	case o.baselinePath == "-" || o.junitPath == "-" || o.summaryPath == "-":
+		return usageError(errors.New("--baseline, --junit and --summary are files; name them, since stdout has the result as text"))
 	case o.maxTime <= 0:
-		return usage(fmt.Errorf("--max-time %v: write a time, as in 60s", o.maxTime))
-	case o.guarantees && (o.update || o.faults == "standard"):
-		return usage(errors.New("--guarantees runs nothing; leave out --update-baseline and --faults"))
-	case o.guarantees && o.baseline == "":
-		return usage(errors.New("--guarantees needs a --baseline to compare with"))
-	case o.update && o.faults == "standard":
-		return usage(errors.New("--update-baseline keeps the scenarios; --faults standard takes its faults from no baseline, so leave one of them out"))
+		return usageError(fmt.Errorf("--max-time %v: write a time, as in 60s", o.maxTime))
+	case o.guaranteesOnly && (o.updateBaseline || o.faultSet == "standard"):
+		return usageError(errors.New("--guarantees runs nothing; leave out --update-baseline and --faults"))
+	case o.guaranteesOnly && o.baselinePath == "":
+		return usageError(errors.New("--guarantees needs a --baseline to compare with"))
+	case o.updateBaseline && o.faultSet == "standard":
+		return usageError(errors.New("--update-baseline keeps the scenarios; --faults standard takes its faults from no baseline, so leave one of them out"))
 	}
-	return (&runOptions{plane: o.plane, parallel: o.parallel}).check(1)
+	return (&runOptions{model: o.model, parallel: o.parallel}).validate(1)
 }
 
-// A candidate is a scenario to be checked.
-type candidate struct {
-	text   text
-	spec   *scenario.Spec
-	before *scenario.Spec // the baseline's; nil without
-	change *gate.Change   // nil for a scenario that the baseline does not have
+// A checkedScenario is a scenario that `kafkasim check` evaluates, together with its version in the
+// baseline.
+type checkedScenario struct {
+	text         scenarioText
+	spec         *scenario.Spec
+	baselineSpec *scenario.Spec // nil if there is no baseline version
+	change       *gate.Change   // nil if the scenario is not in the baseline
 }
 
-// check judges scenarios and writes the result everywhere it was asked for.
-func (s *session) check(ctx context.Context, names []string, o *checkOptions) error {
-	if err := o.refuse(); err != nil {
+// runCheck evaluates the named scenarios, compares them with the baseline if there is one, and
+// writes the report to every requested output.
+func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions) error {
+	if err := o.validate(); err != nil {
 		return err
 	}
-	files, others, err := s.scenariosIn(names, o.baseline)
+	files, skippedFiles, err := s.findScenarios(names, o.baselinePath)
 	if err != nil {
 		return err
 	}
-	baseline, err := s.readBaseline(o.baseline, o.update)
+	baseline, err := s.readBaseline(o.baselinePath, o.updateBaseline)
 	if err != nil {
 		return err
 	}
-	texts, err := s.texts(files, o.set)
+	texts, err := s.readScenarioTexts(files, o.overrides)
 	if err != nil {
 		return err
 	}
-	report := &gate.Report{Baseline: o.baseline}
-	if others > 0 {
-		report.Notes = append(report.Notes, result.Counted(others, "other YAML file")+" without scenario: at the top, left out")
+	report := &gate.Report{BaselinePath: o.baselinePath}
+	if skippedFiles > 0 {
+		report.Notes = append(report.Notes, result.Plural(skippedFiles, "other YAML file")+" without scenario: at the top, left out")
 	}
-	candidates, broken, problems := readCandidates(texts)
-	out, err := s.claimReport(o)
+	candidates, invalid, problems := parseCheckedScenarios(texts)
+	out, err := s.createCheckOutputs(o)
 	if err != nil {
 		return err
 	}
-	if len(broken) > 0 {
-		report.Cases = broken
+	if len(invalid) > 0 {
+		report.Scenarios = invalid
 		report.Notes = append(report.Notes, "nothing was run: fix the errors first")
-		s.say("%s", strings.TrimRight(problems, "\n"))
-		return errors.Join(s.writeReport(report, out), ended(report.ExitCode()))
+		s.logf("%s", strings.TrimRight(problems, "\n"))
+		return errors.Join(s.writeCheckReport(report, out), silentExit(report.ExitCode()))
 	}
-	gone, err := s.matchBaseline(baseline, o, names, candidates)
+	removed, err := s.matchBaseline(baseline, o, names, candidates)
 	if err != nil {
 		return err
 	}
-	entries, err := s.judgeAll(ctx, candidates, o, report)
+	entries, err := s.evaluateAll(ctx, candidates, o, report)
 	if err != nil {
-		if ctx.Err() != nil && len(report.Cases) > 0 { // what is done is reported, and no baseline is written
-			s.files.partial(true)
-			report.Notes = append(report.Notes, fmt.Sprintf("interrupted: %d of %s were judged", len(report.Cases), result.Counted(len(candidates), "scenario")))
-			return errors.Join(s.writeReport(report, out), err)
+		if ctx.Err() != nil && len(report.Scenarios) > 0 { // report finished scenarios; write no baseline
+			s.files.setPartial(true)
+			report.Notes = append(report.Notes, fmt.Sprintf("interrupted: %d of %s were judged", len(report.Scenarios), result.Plural(len(candidates), "scenario")))
+			return errors.Join(s.writeCheckReport(report, out), err)
 		}
 		return err
 	}
-	if o.update {
-		return s.updateBaseline(gone.obsolete, entries, o, report, out)
+	if o.updateBaseline {
+		return s.updateBaseline(removed.obsolete, entries, o, report, out)
 	}
-	gone.addTo(report)
-	if o.baseline != "" && report.Count(gate.Worse) > 0 {
-		report.Notes = append(report.Notes, "If the change is intended, run check with --update-baseline and commit "+o.baseline+".")
+	removed.addTo(report)
+	if o.baselinePath != "" && report.CountInState(gate.Regressed) > 0 {
+		report.Notes = append(report.Notes, "If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
 	}
-	return errors.Join(s.writeReport(report, out), ended(report.ExitCode()))
+	return errors.Join(s.writeCheckReport(report, out), silentExit(report.ExitCode()))
 }
 
-// readCandidates parses the scenarios. What is broken is a
-// case already; said shows its problems to a person.
-func readCandidates(texts []text) (candidates []candidate, broken []gate.Case, said string) {
-	first := map[string]string{}
+// parseCheckedScenarios parses texts. Each invalid scenario is returned as a failed case in
+// invalid, and messages holds its problems formatted for the terminal.
+func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, invalid []gate.ScenarioReport, messages string) {
+	fileByName := map[string]string{}
 	for _, t := range texts {
 		spec, problems := t.parse()
-		if len(problems) == 0 && first[spec.Name] != "" {
-			problems = []scenario.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the name of %s; a baseline tells them apart by it", first[spec.Name])}}
+		if len(problems) == 0 && fileByName[spec.Name] != "" {
+			problems = []scenario.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the name of %s; a baseline tells them apart by it", fileByName[spec.Name])}}
 		}
 		if len(problems) > 0 {
-			c := gate.Case{Name: t.name, Source: t.name, Broken: true}
+			c := gate.ScenarioReport{Name: t.name, Source: t.name, IsInvalid: true}
 			for _, p := range problems {
-				c.Findings = append(c.Findings, gate.Finding{Weight: gate.Fails, Words: p.Message, Line: p.Line})
+				c.Findings = append(c.Findings, gate.Finding{Severity: gate.SeverityFailure, Message: p.Message, Line: p.Line})
 			}
-			broken = append(broken, c)
-			said += parse.RenderProblems(t.source, problems)
+			invalid = append(invalid, c)
+			messages += parse.RenderProblems(t.source, problems)
 			continue
 		}
-		first[spec.Name] = t.name
-		candidates = append(candidates, candidate{text: t, spec: spec})
+		fileByName[spec.Name] = t.name
+		candidates = append(candidates, checkedScenario{text: t, spec: spec})
 	}
-	return candidates, broken, said
+	return candidates, invalid, messages
 }
 
-// judgeAll judges the scenarios one after the other, and returns what a baseline would keep.
-func (s *session) judgeAll(ctx context.Context, candidates []candidate, o *checkOptions, report *gate.Report) ([]gate.Entry, error) {
+// evaluateAll evaluates the scenarios in order, adds their cases to report, and returns their
+// baseline entries.
+func (s *session) evaluateAll(ctx context.Context, candidates []checkedScenario, o *checkOptions, report *gate.Report) ([]gate.Entry, error) {
 	changed := 0
 	for i := range candidates {
-		if b := &candidates[i]; b.before != nil && !gate.IsUnchanged(b.before, b.spec) {
+		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsUnchanged(b.baselineSpec, b.spec) {
 			changed++
 		}
 	}
-	e := examiner{session: s, o: o, ends: time.Now().Add(o.maxTime), alpha: falseAlarms / float64(max(changed, 1))}
+	ck := checker{session: s, opts: o, deadline: time.Now().Add(o.maxTime), alpha: familywiseAlpha / float64(max(changed, 1))}
 	var entries []gate.Entry
 	for i := range candidates {
-		e.left, e.after = len(candidates)-i, len(candidates)-i-1
-		cases, entry, err := e.examine(ctx, &candidates[i])
+		ck.remainingEvaluations, ck.remainingScenarios = len(candidates)-i, len(candidates)-i-1
+		cases, entry, err := ck.evaluateScenario(ctx, &candidates[i])
 		if err != nil {
 			return nil, err
 		}
 		b := &candidates[i]
-		for i := range cases { // without a baseline nothing is new
-			cases[i].New = (cases[i].New || b.before == nil) && o.baseline != ""
-			cases[i].Locate(b.before, b.spec)
+		for i := range cases { // a case can be new only if there is a baseline
+			cases[i].IsNew = (cases[i].IsNew || b.baselineSpec == nil) && o.baselinePath != ""
+			cases[i].LocateFindings(b.baselineSpec, b.spec)
 		}
-		report.Cases = append(report.Cases, cases...)
+		report.Scenarios = append(report.Scenarios, cases...)
 		entries = append(entries, entry)
 	}
-	report.Notes = append(report.Notes, e.notes...)
+	report.Notes = append(report.Notes, ck.notes...)
 	return entries, nil
 }
 
-// reportFiles are the files of a check, begun before anything runs; nil: not asked for.
-type reportFiles struct{ baseline, junit, summary *file }
+// checkOutputs holds the output files of `kafkasim check`, which are created before the simulation
+// starts. A file is nil if it was not requested.
+type checkOutputs struct{ baseline, junit, summary *outputFile }
 
-func (s *session) claimReport(o *checkOptions) (out reportFiles, err error) {
-	if o.update {
-		if out.baseline, err = s.files.create(o.baseline); err != nil {
+func (s *session) createCheckOutputs(o *checkOptions) (out checkOutputs, err error) {
+	if o.updateBaseline {
+		if out.baseline, err = s.files.create(o.baselinePath); err != nil {
 			return out, err
 		}
 	}
-	if out.junit, err = s.files.create(o.junit); err != nil {
+	if out.junit, err = s.files.create(o.junitPath); err != nil {
 		return out, err
 	}
-	out.summary, err = s.files.create(o.summary)
+	out.summary, err = s.files.create(o.summaryPath)
 	return out, err
 }
 
-// writeReport writes what came of a check to the terminal and to the files; under GitHub Actions
-// also as annotations.
-func (s *session) writeReport(r *gate.Report, out reportFiles) error {
-	var failed error
-	for _, form := range []struct {
-		to    *file
+// writeCheckReport writes the report to stdout and to the requested files. Under GitHub Actions it
+// also prints annotations.
+func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
+	var writeErr error
+	for _, format := range []struct {
+		to    *outputFile
 		write func(io.Writer, *gate.Report) error
-	}{{out.junit, render.JUnit}, {out.summary, render.GateMarkdown}} {
-		failed = errors.Join(failed, form.to.commitBy(func(w io.Writer) error { return form.write(w, r) }))
+	}{{out.junit, render.WriteJUnit}, {out.summary, render.WriteCheckMarkdown}} {
+		writeErr = errors.Join(writeErr, format.to.commitWith(func(w io.Writer) error { return format.write(w, r) }))
 	}
 	if s.getenv("GITHUB_ACTIONS") == "true" {
-		failed = errors.Join(failed, render.Annotations(s.stdout, r))
+		writeErr = errors.Join(writeErr, render.WriteGitHubAnnotations(s.stdout, r))
 	}
-	return errors.Join(failed, render.Gate(s.stdout, r, render.TerminalOptions{Width: s.width(), Colour: s.coloured()}))
+	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{Width: s.outputWidth(), Colour: s.shouldUseColour()}))
 }
 
-// updateBaseline writes the baseline without the scenarios that are gone, and says what it holds. Another
-// check may have written it while this one ran.
-func (s *session) updateBaseline(gone []string, entries []gate.Entry, o *checkOptions, report *gate.Report, out reportFiles) error {
+// updateBaseline writes the baseline with the new entries and without the removed scenarios, and
+// reports what it contains. It rereads the file under a lock, because another check may have
+// written it in the meantime.
+func (s *session) updateBaseline(removed []string, entries []gate.Entry, o *checkOptions, report *gate.Report, out checkOutputs) error {
 	if slices.ContainsFunc(entries, func(e gate.Entry) bool { return e.Name == "" }) {
-		report.Notes = append(report.Notes, o.baseline+" was not written: time was up before all runs were done; give them longer with --max-time")
-		return errors.Join(s.writeReport(report, out), ended(report.ExitCode()))
+		report.Notes = append(report.Notes, o.baselinePath+" was not written: time was up before all runs were done; give them longer with --max-time")
+		return errors.Join(s.writeCheckReport(report, out), silentExit(report.ExitCode()))
 	}
 	var next *gate.Baseline
-	if err := out.baseline.alone(func() error {
-		now, err := s.readBaseline(o.baseline, true)
+	if err := out.baseline.withLock(func() error {
+		current, err := s.readBaseline(o.baselinePath, true)
 		if err != nil {
 			return err
 		}
-		next = updated(now, gone, entries)
-		return out.baseline.commitBy(next.Write)
+		next = mergeBaseline(current, removed, entries)
+		return out.baseline.commitWith(next.Write)
 	}); err != nil {
 		return err
 	}
-	for i := range report.Cases {
-		report.Cases[i].Accept()
+	for i := range report.Scenarios {
+		report.Scenarios[i].AcceptFindings()
 	}
-	words := fmt.Sprintf("written: %s, with %s; commit it", o.baseline, result.Counted(len(next.Scenarios), "scenario"))
-	if len(gone) > 0 {
-		words += "; left out, as they were deleted or renamed: " + strings.Join(gone, ", ")
+	note := fmt.Sprintf("written: %s, with %s; commit it", o.baselinePath, result.Plural(len(next.Scenarios), "scenario"))
+	if len(removed) > 0 {
+		note += "; left out, as they were deleted or renamed: " + strings.Join(removed, ", ")
 	}
-	report.Notes = append(report.Notes, words)
-	return s.writeReport(report, out)
+	report.Notes = append(report.Notes, note)
+	return s.writeCheckReport(report, out)
 }

@@ -11,42 +11,43 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
-// standardFaults judges a scenario under the standard faults, a case for each. It fails where a
-// guarantee is broken and where the baseline's setup does better; without a baseline it reports.
-func (e *examiner) standardFaults(ctx context.Context, b *candidate, in *gate.Input) ([]gate.Case, error) {
-	out := []gate.Case{gate.Guarantees(in)}
-	cases, skipped := standard.Of(b.spec, b.text.read)
+// evaluateStandardFaults evaluates a scenario under the standard faults and returns one case per
+// fault. A case fails if a guarantee is violated or if the baseline's configuration does better.
+// Without a baseline, the metrics are only reported.
+func (ck *checker) evaluateStandardFaults(ctx context.Context, b *checkedScenario, in *gate.Input) ([]gate.ScenarioReport, error) {
+	out := []gate.ScenarioReport{gate.EvaluateWithoutRuns(in)}
+	cases, skipped := standard.CasesFor(b.spec, b.text.readFile)
 	var before []standard.Case
-	if b.before != nil {
-		before, _ = standard.Of(b.before, parse.ReadFiles(b.change.Entry.Files))
+	if b.baselineSpec != nil {
+		before, _ = standard.CasesFor(b.baselineSpec, parse.ReadFiles(b.change.Entry.Files))
 	}
-	for _, words := range skipped {
-		e.notes = append(e.notes, b.spec.Name+": skipped "+words)
+	for _, reason := range skipped {
+		ck.notes = append(ck.notes, b.spec.Name+": skipped "+reason)
 	}
 	for i, c := range cases {
-		begun := time.Now()
-		own := candidate{text: b.text, spec: c.Spec, change: b.change}
+		start := time.Now()
+		variant := checkedScenario{text: b.text, spec: c.Spec, change: b.change}
 		if k := slices.IndexFunc(before, func(o standard.Case) bool { return o.Name == c.Name }); k >= 0 {
-			own.before = before[k].Spec
+			variant.baselineSpec = before[k].Spec
 		}
-		e.left = len(cases) - i + len(cases)*e.after
-		judged := gate.Input{Source: in.Source, Now: gate.Side{Spec: c.Spec}, Alpha: e.alpha / float64(len(cases)), Reporting: true, Scope: in.Scope}
-		judged.Unchanged = own.before != nil && gate.IsUnchanged(own.before, c.Spec)
-		err := e.runs(ctx, &own, &judged)
-		var one gate.Case
+		ck.remainingEvaluations = len(cases) - i + len(cases)*ck.remainingScenarios
+		input := gate.Input{Source: in.Source, Current: gate.ScenarioResult{Spec: c.Spec}, Alpha: ck.alpha / float64(len(cases)), ReportOnly: true, Scope: in.Scope}
+		input.Unchanged = variant.baselineSpec != nil && gate.IsUnchanged(variant.baselineSpec, c.Spec)
+		err := ck.simulatePair(ctx, &variant, &input)
+		var outcome gate.ScenarioReport
 		switch {
-		case errors.Is(err, errTimeUp):
-			one = gate.Unrun(&judged)
+		case errors.Is(err, errMaxTimeExceeded):
+			outcome = gate.EvaluateTimedOut(&input)
 		case err != nil:
 			return nil, err
 		default:
-			judged.Broken = standard.BrokenPromise(c.Spec, judged.Now.Set)
-			if one, err = gate.Judge(&judged); err != nil {
+			input.RefutedGuarantee = standard.GuaranteeViolation(c.Spec, input.Current.Set)
+			if outcome, err = gate.Evaluate(&input); err != nil {
 				return nil, err
 			}
 		}
-		one.Name, one.Seconds = b.spec.Name+": "+c.Words, time.Since(begun).Seconds()
-		out = append(out, one)
+		outcome.Name, outcome.ElapsedSeconds = b.spec.Name+": "+c.Description, time.Since(start).Seconds()
+		out = append(out, outcome)
 	}
 	return out, nil
 }

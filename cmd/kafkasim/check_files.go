@@ -18,10 +18,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// scenariosIn finds the scenarios that names stand for: files, embedded ones, and all files of a
-// folder that have scenario: at the top. It counts the other YAML files of folders, but for the
-// baseline.
-func (s *session) scenariosIn(names []string, baseline string) (found []string, others int, err error) {
+// findScenarios expands names into a list of scenarios. A name is a file, an embedded scenario or a
+// directory, which is searched for files with a top-level "scenario" key. It also counts the other
+// YAML files in those directories, excluding the baseline.
+func (s *session) findScenarios(names []string, baseline string) (found []string, skippedFiles int, err error) {
 	for _, name := range names {
 		info, err := os.Stat(name)
 		if err != nil || !info.IsDir() {
@@ -38,15 +38,15 @@ func (s *session) scenariosIn(names []string, baseline string) (found []string, 
 			case d.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path))):
 				return nil
 			}
-			source, err := s.files.look(path)
+			source, err := s.files.readUnprotected(path)
 			switch {
-			case errors.Is(err, fs.ErrNotExist): // a link to nowhere, as some editors make for an open file
-			case err != nil && exitCode(err) != exitInvalid: // which is too large for a scenario
+			case errors.Is(err, fs.ErrNotExist): // a dangling symlink, such as an editor's lock file
+			case err != nil && exitCode(err) != exitInvalid: // exitInvalid means too large to be a scenario
 				return err
 			case isScenario(source):
 				found = append(found, path)
 			case filepath.Clean(path) != filepath.Clean(baseline):
-				others++
+				skippedFiles++
 			}
 			return nil
 		})
@@ -54,21 +54,21 @@ func (s *session) scenariosIn(names []string, baseline string) (found []string, 
 			return nil, 0, fmt.Errorf("looking for scenarios: %w", err)
 		}
 		if len(found) == before {
-			return nil, 0, usage(fmt.Errorf("%s has no scenario: a file is one if scenario: stands at its top", name))
+			return nil, 0, usageError(fmt.Errorf("%s has no scenario: a file is one if scenario: stands at its top", name))
 		}
 	}
-	return found, others, nil
+	return found, skippedFiles, nil
 }
 
-// isScenario reports whether a file has the key scenario at its top. In one that is broken a line begins
-// with it.
+// isScenario reports whether source has a top-level "scenario" key. If source cannot be parsed, it
+// looks for a line that starts with that key.
 func isScenario(source []byte) bool {
-	source = yamltree.Plain(source)
+	source = yamltree.NormalizeText(source)
 	switch {
 	case !bytes.Contains(source, []byte("scenario")) || isResult(source):
 		return false
 	case json.Valid(source):
-		return hasKey(source, "scenario")
+		return hasTopLevelKey(source, "scenario")
 	}
 	if root, problems := yamltree.Read(source, false); len(problems) == 0 {
 		return root.Get("scenario") != nil
@@ -76,64 +76,67 @@ func isScenario(source []byte) bool {
 	return regexp.MustCompile(`(?m)^(["']?|\{?\s*")scenario["']?\s*:`).Match(source)
 }
 
-// readBaseline reads a baseline's file; nil where there is none and it is to be written.
+// readBaseline reads the baseline file at path. It returns nil if path is empty, or if the file
+// does not exist yet and update is set.
 func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error) {
 	if path == "" {
 		if update {
-			return nil, usage(errors.New("--update-baseline needs --baseline FILE, which says where it is written"))
+			return nil, usageError(errors.New("--update-baseline needs --baseline FILE, which says where it is written"))
 		}
 		return nil, nil
 	}
-	read := s.files.look
+	read := s.files.readUnprotected
 	if !update {
-		read = func(path string) ([]byte, error) { return s.files.read(path, anySize) }
+		read = func(path string) ([]byte, error) { return s.files.read(path, noSizeLimit) }
 	}
 	source, err := read(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && update:
 		return nil, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, usage(fmt.Errorf("there is no baseline %s; write it with --update-baseline, and commit it", path))
+		return nil, usageError(fmt.Errorf("there is no baseline %s; write it with --update-baseline, and commit it", path))
 	case err != nil:
 		return nil, fmt.Errorf("cannot read the baseline: %w", err)
 	}
 	b, err := gate.Read(source)
 	if err != nil {
-		return nil, usage(fmt.Errorf("%s: %w", path, err))
+		return nil, usageError(fmt.Errorf("%s: %w", path, err))
 	}
 	return b, nil
 }
 
-// specOf is the scenario of an entry.
-func specOf(e *gate.Entry) (*scenario.Spec, error) {
-	spec, err := keptSpec(e.Source, e.Text, e.Changes, e.Files)
+// baselineEntrySpec parses the scenario stored in a baseline entry.
+func baselineEntrySpec(e *gate.Entry) (*scenario.Spec, error) {
+	spec, err := parseStoredSpec(e.Source, e.Text, e.Overrides, e.Files)
 	if err != nil {
 		return nil, fmt.Errorf("the baseline's scenario cannot be read any more (%w); write it again with --update-baseline", err)
 	}
 	return spec, nil
 }
 
-// keptSpec is a scenario that was kept with its changes and with the files that it reads.
-func keptSpec(name, source string, set []string, files []scenario.File) (*scenario.Spec, error) {
-	changes, err := overrides(set)
+// parseStoredSpec parses a scenario that was stored together with its overrides and the files that
+// it references.
+func parseStoredSpec(name, source string, set []string, files []scenario.File) (*scenario.Spec, error) {
+	changes, err := parseOverrides(set)
 	if err != nil {
 		return nil, err
 	}
-	spec, problems := text{name: name, source: []byte(source), changes: changes, read: parse.ReadFiles(files)}.parse()
+	spec, problems := scenarioText{name: name, source: []byte(source), overrides: changes, readFile: parse.ReadFiles(files)}.parse()
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}
 	return spec, nil
 }
 
-// updated is the baseline with new entries, without the scenarios that are gone.
-func updated(b *gate.Baseline, gone []string, entries []gate.Entry) *gate.Baseline {
+// mergeBaseline returns a copy of b with the entries added or replaced and the removed scenarios
+// dropped. The baseline b may be nil.
+func mergeBaseline(b *gate.Baseline, removed []string, entries []gate.Entry) *gate.Baseline {
 	out := &gate.Baseline{}
 	if b != nil {
-		out.Scenarios = slices.DeleteFunc(slices.Clone(b.Scenarios), func(e gate.Entry) bool { return slices.Contains(gone, e.Name) })
+		out.Scenarios = slices.DeleteFunc(slices.Clone(b.Scenarios), func(e gate.Entry) bool { return slices.Contains(removed, e.Name) })
 	}
 	for _, e := range entries {
-		out = out.With(e)
+		out = out.WithEntry(e)
 	}
 	return out
 }

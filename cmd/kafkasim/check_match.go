@@ -17,127 +17,129 @@ import (
 type fileState uint8
 
 const (
-	fileUnchecked fileState = iota // it exists, but the arguments do not include it
-	fileNotFound                   // its folder is missing too, so the baseline may be from another directory
-	fileGone                       // it is gone, but the scenario may be in a file that is not checked
-	fileDeleted                    // it is gone, and all scenarios in its folder are checked
+	fileUnchecked     fileState = iota // the file exists, but the arguments do not include it
+	fileNotFound                       // the file and its folder are missing; the baseline may be from another directory
+	filePossiblyMoved                  // the file is missing, but the scenario may be in an unchecked file
+	fileDeleted                        // the file is missing, and all scenarios in its folder are checked
 )
 
-// departures are the scenarios of the baseline that no longer exist under their name.
-type departures struct {
-	obsolete []string    // dropped when the baseline is updated
-	deleted  []string    // without a successor
-	notFound []string    // without a successor, but possibly in another directory
-	cases    []gate.Case // the deleted ones that had objectives
+// removedScenarios lists the baseline's scenarios that no longer exist under their stored name.
+type removedScenarios struct {
+	obsolete     []string              // names to drop when the baseline is updated
+	deleted      []string              // names of deleted scenarios that have no successor
+	notFound     []string              // names with no successor; possibly in another directory
+	deletedCases []gate.ScenarioReport // cases for deleted scenarios that had objectives
 }
 
-func (d *departures) addTo(report *gate.Report) {
-	report.Cases = append(report.Cases, d.cases...)
-	if len(d.deleted) > 0 {
-		report.Notes = append(report.Notes, "in the baseline, and deleted or renamed since, so that nothing is compared with it: "+strings.Join(d.deleted, ", "))
+func (r *removedScenarios) addTo(report *gate.Report) {
+	report.Scenarios = append(report.Scenarios, r.deletedCases...)
+	if len(r.deleted) > 0 {
+		report.Notes = append(report.Notes, "in the baseline, and deleted or renamed since, so that nothing is compared with it: "+strings.Join(r.deleted, ", "))
 	}
-	if len(d.notFound) > 0 {
-		report.Notes = append(report.Notes, "in the baseline, but not checked because the file was not found: "+strings.Join(d.notFound, ", "))
+	if len(r.notFound) > 0 {
+		report.Notes = append(report.Notes, "in the baseline, but not checked because the file was not found: "+strings.Join(r.notFound, ", "))
 	}
 }
 
-// matchBaseline sets the baseline's version of each candidate. Args are the command's arguments.
-func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args []string, candidates []candidate) (*departures, error) {
-	d := &departures{}
+// matchBaseline pairs each candidate with its version in the baseline, and returns the baseline's
+// scenarios that have been removed or renamed. The args are the command's positional arguments.
+func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args []string, candidates []checkedScenario) (*removedScenarios, error) {
+	r := &removedScenarios{}
 	if baseline == nil {
-		return d, nil
+		return r, nil
 	}
-	current := make([]gate.Current, len(candidates))
+	current := make([]gate.CurrentScenario, len(candidates))
 	for i := range candidates {
-		current[i] = gate.Current{Source: filepath.ToSlash(candidates[i].text.name), Spec: candidates[i].spec}
+		current[i] = gate.CurrentScenario{Source: filepath.ToSlash(candidates[i].text.name), Spec: candidates[i].spec}
 	}
-	var stored []gate.Stored
-	states := map[string]fileState{} // of the entries that have lost their name
+	var stored []gate.StoredScenario
+	states := map[string]fileState{} // for entries whose name matches no checked scenario
 	for i := range baseline.Scenarios {
 		e := &baseline.Scenarios[i]
-		named := slices.ContainsFunc(current, func(c gate.Current) bool { return c.Spec.Name == e.Name })
-		if !named {
-			if states[e.Name] = s.stateOfFile(e, o.baseline, args, current); states[e.Name] == fileUnchecked {
+		nameMatches := slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return c.Spec.Name == e.Name })
+		if !nameMatches {
+			if states[e.Name] = s.baselineFileState(e, o.baselinePath, args, current); states[e.Name] == fileUnchecked {
 				continue
 			}
 		}
-		spec, err := specOf(e)
+		spec, err := baselineEntrySpec(e)
 		switch {
 		case err == nil:
-			stored = append(stored, gate.Stored{Entry: e, Spec: spec})
-		case named && !o.update: // an update replaces the entry
-			return nil, usage(fmt.Errorf("%s: %s: %w", o.baseline, e.Name, err))
+			stored = append(stored, gate.StoredScenario{Entry: e, Spec: spec})
+		case nameMatches && !o.updateBaseline: // an update replaces the entry
+			return nil, usageError(fmt.Errorf("%s: %s: %w", o.baselinePath, e.Name, err))
 		}
 	}
 	changes, deleted := gate.Match(stored, current)
-	succeeded := assignChanges(candidates, changes)
+	hasSuccessor := assignChanges(candidates, changes)
 	for i := range baseline.Scenarios {
 		name := baseline.Scenarios[i].Name
-		d.add(name, states[name], succeeded[name])
+		r.add(name, states[name], hasSuccessor[name])
 	}
-	for _, gone := range deleted {
-		if c, fails := gate.Deleted(gone); fails && states[gone.Entry.Name] == fileDeleted {
-			d.cases = append(d.cases, c)
+	for _, removed := range deleted {
+		if c, fails := gate.ReportDeleted(removed); fails && states[removed.Entry.Name] == fileDeleted {
+			r.deletedCases = append(r.deletedCases, c)
 		}
 	}
-	return d, nil
+	return r, nil
 }
 
 // assignChanges stores each change in its candidate, and returns the names of the baseline's scenarios
 // that have a successor.
-func assignChanges(candidates []candidate, changes []*gate.Change) map[string]bool {
-	succeeded := map[string]bool{}
+func assignChanges(candidates []checkedScenario, changes []*gate.Change) map[string]bool {
+	hasSuccessor := map[string]bool{}
 	for i, c := range changes {
 		if c != nil {
-			candidates[i].change, candidates[i].before = c, c.Spec
-			for _, name := range c.Origins {
-				succeeded[name] = true
+			candidates[i].change, candidates[i].baselineSpec = c, c.Spec
+			for _, name := range c.OriginScenarios {
+				hasSuccessor[name] = true
 			}
 		}
 	}
-	return succeeded
+	return hasSuccessor
 }
 
-func (d *departures) add(name string, state fileState, hasSuccessor bool) {
+func (r *removedScenarios) add(name string, state fileState, hasSuccessor bool) {
 	switch {
 	case state == fileUnchecked:
 	case hasSuccessor:
-		d.obsolete = append(d.obsolete, name)
+		r.obsolete = append(r.obsolete, name)
 	case state == fileNotFound:
-		d.notFound = append(d.notFound, name)
+		r.notFound = append(r.notFound, name)
 	default:
-		d.obsolete, d.deleted = append(d.obsolete, name), append(d.deleted, name)
+		r.obsolete, r.deleted = append(r.obsolete, name), append(r.deleted, name)
 	}
 }
 
-// stateOfFile looks for the file of a baseline entry. The baseline may have been written from another
-// directory, so the file is also looked for next to the baseline and from each directory above it.
-func (s *session) stateOfFile(e *gate.Entry, baseline string, args []string, current []gate.Current) fileState {
+// baselineFileState determines what happened to the file of a baseline entry. The baseline may have
+// been written from another directory, so it also looks next to the baseline and relative to each
+// of the baseline's parent directories.
+func (s *session) baselineFileState(e *gate.Entry, baseline string, args []string, current []gate.CurrentScenario) fileState {
 	source := filepath.FromSlash(e.Source)
-	places := []string{source}
+	paths := []string{source}
 	for dir := absolutePath(filepath.Dir(baseline)); !filepath.IsAbs(source); dir = filepath.Dir(dir) {
-		if places = append(places, filepath.Join(dir, source)); dir == filepath.Dir(dir) {
+		if paths = append(paths, filepath.Join(dir, source)); dir == filepath.Dir(dir) {
 			break
 		}
 	}
 	_, embedded := scenarios.ByName(e.Source)
-	found := slices.IndexFunc(places, pathExists)
-	beside := filepath.Join(filepath.Dir(baseline), filepath.Base(source))
+	found := slices.IndexFunc(paths, pathExists)
+	sibling := filepath.Join(filepath.Dir(baseline), filepath.Base(source))
 	switch {
-	case found >= 0 && isChecked(places[found], args):
-		return fileDeleted // the file holds another scenario now, or none
+	case found >= 0 && isChecked(paths[found], args):
+		return fileDeleted // the file now holds another scenario, or none
 	case found >= 0 || embedded:
 		return fileUnchecked
-	case pathExists(beside) && !isChecked(beside, args):
+	case pathExists(sibling) && !isChecked(sibling, args):
 		return fileUnchecked
-	case slices.ContainsFunc(places, func(path string) bool { return isChecked(path, args) }):
+	case slices.ContainsFunc(paths, func(path string) bool { return isChecked(path, args) }):
 		return fileDeleted
 	case !pathExists(filepath.Dir(source)):
 		return fileNotFound
 	case s.isFolderChecked(filepath.Dir(source), current):
 		return fileDeleted
 	}
-	return fileGone
+	return filePossiblyMoved
 }
 
 // isChecked reports whether a path is one of the arguments or lies in a folder that is one.
@@ -145,16 +147,16 @@ func isChecked(path string, args []string) bool {
 	return slices.ContainsFunc(args, func(arg string) bool {
 		rel, err := filepath.Rel(absolutePath(arg), absolutePath(path))
 		dir := filepath.ToSlash(filepath.Dir(rel))
-		hidden := dir != "." && strings.Contains("/"+dir, "/.") // scenariosIn skips hidden folders
+		hidden := dir != "." && strings.Contains("/"+dir, "/.") // findScenarios skips hidden folders
 		return err == nil && filepath.IsLocal(rel) && !hidden
 	})
 }
 
 // isFolderChecked reports whether a folder has scenarios and all of them are checked, as with a shell pattern.
-func (s *session) isFolderChecked(dir string, current []gate.Current) bool {
-	files, _, err := s.scenariosIn([]string{dir}, "")
+func (s *session) isFolderChecked(dir string, current []gate.CurrentScenario) bool {
+	files, _, err := s.findScenarios([]string{dir}, "")
 	return err == nil && !slices.ContainsFunc(files, func(file string) bool {
-		return !slices.ContainsFunc(current, func(c gate.Current) bool { return absolutePath(c.Source) == absolutePath(file) })
+		return !slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return absolutePath(c.Source) == absolutePath(file) })
 	})
 }
 

@@ -16,93 +16,96 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// falseAlarms is how often the figures of a whole set of scenarios may seem worse by chance.
-const falseAlarms = 0.05
+// familywiseAlpha is the accepted probability that any metric in the whole set of scenarios appears
+// to regress by chance.
+const familywiseAlpha = 0.05
 
-// leastPaired is how many runs of two setups are held against each other: fewer could not show a
-// difference at the level of one of ten scenarios and twenty figures.
-const leastPaired = 16
+// minPairedRuns is the minimum number of paired runs used to compare two versions of a scenario.
+// Fewer runs could not show a significant difference once the significance level is divided among
+// ten scenarios and twenty metrics.
+const minPairedRuns = 16
 
-// errTimeUp is the end of --max-time before a scenario's first run was done.
-var errTimeUp = errors.New("time was up before the first run was done")
+// errMaxTimeExceeded reports that --max-time expired before a scenario's first run finished.
+var errMaxTimeExceeded = errors.New("time was up before the first run was done")
 
-// An examiner judges the scenarios of one check.
-type examiner struct {
+// A checker evaluates the scenarios of one `kafkasim check` invocation.
+type checker struct {
 	*session
-	o     *checkOptions
-	ends  time.Time
-	alpha float64
-	left  int // judgements that are missing, this one included
-	after int // scenarios behind this one
-	notes []string
+	opts                 *checkOptions
+	deadline             time.Time
+	alpha                float64
+	remainingEvaluations int // includes the current evaluation
+	remainingScenarios   int // scenarios after the current one
+	notes                []string
 }
 
-// examine judges a scenario, and returns what a baseline would keep of it: nothing where its runs
-// were not all done.
-func (e *examiner) examine(ctx context.Context, b *candidate) ([]gate.Case, gate.Entry, error) {
-	begun := time.Now()
-	in := gate.Input{Source: b.text.name, Now: gate.Side{Spec: b.spec}, Alpha: e.alpha, Figures: e.o.figures}
-	if b.before != nil {
-		in.Lost, in.Won, in.Notes, in.Scope = b.change.Lost, b.change.Won, b.change.Notes, b.change.Scope
-		in.Unchanged, in.Recorded = gate.IsUnchanged(b.before, b.spec), b.change.Entry.Figures
-		if e.o.faults != "standard" { // the standard faults replace the scenario's own
-			in.Lost = slices.Concat(in.Lost, b.change.Untested)
+// evaluateScenario evaluates a scenario and returns its cases and its baseline entry. The entry is
+// empty if not all runs finished.
+func (ck *checker) evaluateScenario(ctx context.Context, b *checkedScenario) ([]gate.ScenarioReport, gate.Entry, error) {
+	start := time.Now()
+	in := gate.Input{Source: b.text.name, Current: gate.ScenarioResult{Spec: b.spec}, Alpha: ck.alpha, FailOnVersionDrift: ck.opts.failOnVersionDrift}
+	if b.baselineSpec != nil {
+		in.Weakened, in.Strengthened, in.Notes, in.Scope = b.change.Weakened, b.change.Strengthened, b.change.Notes, b.change.Scope
+		in.Unchanged, in.BaselineFigures = gate.IsUnchanged(b.baselineSpec, b.spec), b.change.Entry.Figures
+		if ck.opts.faultSet != "standard" { // the standard faults replace the scenario's own
+			in.Weakened = slices.Concat(in.Weakened, b.change.UntestedFaults)
 		}
 	}
-	if e.o.guarantees {
-		return []gate.Case{gate.Guarantees(&in)}, gate.Entry{}, nil
+	if ck.opts.guaranteesOnly {
+		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.Entry{}, nil
 	}
-	if e.o.faults == "standard" {
-		cases, err := e.standardFaults(ctx, b, &in)
+	if ck.opts.faultSet == "standard" {
+		cases, err := ck.evaluateStandardFaults(ctx, b, &in)
 		return cases, gate.Entry{}, err
 	}
-	if err := e.runs(ctx, b, &in); errors.Is(err, errTimeUp) {
-		return []gate.Case{gate.Unrun(&in)}, gate.Entry{}, nil
+	if err := ck.simulatePair(ctx, b, &in); errors.Is(err, errMaxTimeExceeded) {
+		return []gate.ScenarioReport{gate.EvaluateTimedOut(&in)}, gate.Entry{}, nil
 	} else if err != nil {
 		return nil, gate.Entry{}, err
 	}
-	c, err := gate.Judge(&in)
-	c.Seconds = time.Since(begun).Seconds()
-	if in.Now.Set.Partial { // figures of fewer runs would be other ones each time
-		return []gate.Case{c}, gate.Entry{}, err
+	c, err := gate.Evaluate(&in)
+	c.ElapsedSeconds = time.Since(start).Seconds()
+	if in.Current.Set.Partial { // metrics from a partial set of runs are not reproducible
+		return []gate.ScenarioReport{c}, gate.Entry{}, err
 	}
-	return []gate.Case{c}, gate.EntryOf(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.First), err
+	return []gate.ScenarioReport{c}, gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentFigures), err
 }
 
-// runs runs a scenario, and the baseline's as often where that is another one.
-func (e *examiner) runs(ctx context.Context, b *candidate, in *gate.Input) error {
-	pair := b.before != nil && !in.Unchanged
-	set, first, err := e.settle(ctx, b.spec, pair)
+// simulatePair simulates a scenario and stores the results in the input. If the baseline's version
+// differs, it is simulated with the same number of runs.
+func (ck *checker) simulatePair(ctx context.Context, b *checkedScenario, in *gate.Input) error {
+	paired := b.baselineSpec != nil && !in.Unchanged
+	set, first, err := ck.simulateUntilConclusive(ctx, b.spec, paired)
 	if err != nil {
 		return err
 	}
-	in.Now.Set, in.First = set, gate.Figures(first)
-	if b.before == nil {
+	in.Current.Set, in.CurrentFigures = set, gate.KeyFigures(first)
+	if b.baselineSpec == nil {
 		return nil
 	}
-	aligned, renamed := b.change.Align(b.before, b.spec)
+	aligned, renamed := b.change.Align(b.baselineSpec, b.spec)
 	before := set
-	if pair {
-		if before, err = e.runBefore(ctx, b, aligned, renamed, set.Replications); err != nil {
+	if paired {
+		if before, err = ck.simulateBaseline(ctx, b, aligned, renamed, set.Replications); err != nil {
 			return err
 		}
 	}
-	in.Before = &gate.Side{Spec: aligned, Set: judged(before, aligned)}
+	in.Baseline = &gate.ScenarioResult{Spec: aligned, Set: withVerdicts(before, aligned)}
 	return nil
 }
 
-// runBefore runs the baseline's scenario under the current names and with the current seed, so that
-// both versions share their random numbers.
-func (e *examiner) runBefore(ctx context.Context, b *candidate, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
+// simulateBaseline runs the baseline's scenario under the current names and with the current seed,
+// so that both versions share their random numbers.
+func (ck *checker) simulateBaseline(ctx context.Context, b *checkedScenario, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
 	run := func(spec scenario.Spec) (*result.Set, error) {
 		spec.Seed, spec.Replications = b.spec.Seed, runs
-		return e.once(ctx, &spec, b.spec.Name+" as it was", nil)
+		return ck.simulateWithDeadline(ctx, &spec, b.spec.Name+" as it was", nil)
 	}
 	if !renamed || len(aligned.Alerts) == 0 {
 		return run(*aligned)
 	}
 	// The baseline's alert rules select series by the old names, so they need a run of their own.
-	original, err := run(*b.before)
+	original, err := run(*b.baselineSpec)
 	if err != nil {
 		return nil, err
 	}
@@ -115,50 +118,54 @@ func (e *examiner) runBefore(ctx context.Context, b *candidate, aligned *scenari
 	return set, err
 }
 
-// judged is a result with the verdicts of a scenario's objectives. The result itself keeps its own.
-func judged(set *result.Set, spec *scenario.Spec) *result.Set {
-	own := *set
-	objectives.Judge(&own, spec)
-	return &own
+// withVerdicts returns a shallow copy of set with verdicts for the objectives of spec. The original
+// keeps its own verdicts.
+func withVerdicts(set *result.Set, spec *scenario.Spec) *result.Set {
+	clone := *set
+	objectives.Evaluate(&clone, spec)
+	return &clone
 }
 
-// settle runs a scenario as often as its verdicts need, in doublings, while there is time. first
-// is the result of as many runs as the scenario asks for.
-func (e *examiner) settle(ctx context.Context, spec *scenario.Spec, pair bool) (set, first *result.Set, err error) {
-	begun := time.Now()
-	until := begun.Add(time.Until(e.ends) / time.Duration(e.left)) // each scenario has its share of what is left
-	more := func(done *result.Set) int {
-		objectives.Judge(done, spec)
+// simulateUntilConclusive doubles the number of runs until the verdicts are final or the scenario's
+// time budget is spent. It returns the final result as set, and the result for the scenario's
+// configured number of runs as first.
+func (ck *checker) simulateUntilConclusive(ctx context.Context, spec *scenario.Spec, paired bool) (set, first *result.Set, err error) {
+	start := time.Now()
+	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluations)) // share the remaining time equally
+	nextRunCount := func(done *result.Set) int {
+		objectives.Evaluate(done, spec)
 		set = done
 		if first == nil {
 			first = done
 		}
 		n := done.Replications
-		if enough := !pair || n >= leastPaired; enough && settled(done.Objectives, n) {
+		if enough := !paired || n >= minPairedRuns; enough && areVerdictsFinal(done.Objectives, n) {
 			return n
 		}
-		// Twice the runs take as long again; those of the baseline's scenario as long as all.
-		cost := time.Since(begun)
-		if pair {
+		// Doubling the runs takes as long as the runs so far. In a paired comparison, the baseline
+		// then needs as long as all runs together, which triples the cost.
+		cost := time.Since(start)
+		if paired {
 			cost *= 3
 		}
-		if n >= leastPaired && time.Now().Add(cost).After(until) {
+		if n >= minPairedRuns && time.Now().Add(cost).After(deadline) {
 			return n
 		}
 		return 2 * n
 	}
-	last, err := e.once(ctx, spec, spec.Name, more)
+	last, err := ck.simulateWithDeadline(ctx, spec, spec.Name, nextRunCount)
 	if err != nil {
 		return nil, nil, err
 	}
-	if set == nil { // time was up before the scenario's own number of runs was done
+	if set == nil { // time ran out before the configured number of runs finished
 		set, first = last, last
 	}
 	return set, first, nil
 }
 
-// settled reports whether no verdict would come of more runs.
-func settled(objectives []result.ObjectiveResult, n int) bool {
+// areVerdictsFinal reports whether no inconclusive objective could be decided with more than n
+// runs.
+func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 	for i := range objectives {
 		if o := &objectives[i]; o.Verdict == result.Inconclusive && o.Needs > n {
 			return false
@@ -167,24 +174,26 @@ func settled(objectives []result.ObjectiveResult, n int) bool {
 	return true
 }
 
-// once runs a scenario until it is done or time is up. More says how many runs there shall be.
-func (e *examiner) once(ctx context.Context, spec *scenario.Spec, called string, more func(*result.Set) int) (*result.Set, error) {
-	if err := planes([]*scenario.Spec{spec}, e.o.plane); err != nil {
+// simulateWithDeadline simulates spec until it finishes or the checker's deadline passes. If
+// nextRunCount is not nil, it is called with the results so far and returns the total number of
+// runs wanted.
+func (ck *checker) simulateWithDeadline(ctx context.Context, spec *scenario.Spec, displayName string, nextRunCount func(*result.Set) int) (*result.Set, error) {
+	if err := checkModelSupport([]*scenario.Spec{spec}, ck.opts.model); err != nil {
 		return nil, err
 	}
-	limited, cancel := context.WithDeadline(ctx, e.ends)
+	limited, cancel := context.WithDeadline(ctx, ck.deadline)
 	defer cancel()
-	shown := *spec
-	shown.Name = called
-	options := kafkasim.Options{Plane: e.o.plane, Workers: e.o.parallel}
-	set, err := e.evaluate(limited, spec, options, e.watch(&shown, e.o.quiet), func(o *models.Options) { o.More = more })
+	displayed := *spec
+	displayed.Name = displayName
+	options := kafkasim.Options{Plane: ck.opts.model, Workers: ck.opts.parallel}
+	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgress(&displayed, ck.opts.quiet), func(o *models.Options) { o.NextReplicationCount = nextRunCount })
 	switch {
 	case ctx.Err() != nil:
-		return nil, &codedError{exitInterrupted, errors.New("interrupted")}
+		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
 	case err != nil && !errors.Is(err, context.DeadlineExceeded):
-		return nil, fmt.Errorf("%s: %w", called, err)
+		return nil, fmt.Errorf("%s: %w", displayName, err)
 	case set == nil || set.Replications == 0:
-		return nil, errTimeUp
+		return nil, errMaxTimeExceeded
 	}
 	return set, nil
 }

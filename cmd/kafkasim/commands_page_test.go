@@ -10,19 +10,19 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// TestCommandsPage: docs/commands.md has each command and flag as --help tells of it.
+// TestCommandsPage checks that docs/commands.md describes each command and flag as --help does.
 func TestCommandsPage(t *testing.T) {
 	t.Parallel()
 	const begin, end = "<!-- commands: written by a test -->\n", "<!-- end -->"
-	page := content(t, root+"/docs/commands.md")
+	page := mustReadFile(t, repoRoot+"/docs/commands.md")
 	before, rest, found := strings.Cut(page, begin)
-	_, after, ends := strings.Cut(rest, end)
-	if !found || !ends {
+	_, after, hasEnd := strings.Cut(rest, end)
+	if !found || !hasEnd {
 		t.Fatal("docs/commands.md has no place for commands")
 	}
 	want := before + begin + commandSections((&session{}).rootCommand()) + end + after
 	if os.Getenv("GOLDEN") == "update" {
-		write(t, root, "docs/commands.md", want)
+		writeFileUnder(t, repoRoot, "docs/commands.md", want)
 	} else if page != want {
 		t.Error("docs/commands.md is out of date; run: GOLDEN=update go test ./cmd/kafkasim -run CommandsPage")
 	}
@@ -45,11 +45,11 @@ func commandSections(root *cobra.Command) string {
 			if f.Hidden || f.Name == "help" {
 				return
 			}
-			value, words := pflag.UnquoteUsage(f)
-			if f.DefValue != "" && f.DefValue != "false" && f.DefValue != "0" && f.DefValue != "[]" && f.Name != "parallel" { // which is the machine's
-				words += "; by default " + f.DefValue
+			value, description := pflag.UnquoteUsage(f)
+			if f.DefValue != "" && f.DefValue != "false" && f.DefValue != "0" && f.DefValue != "[]" && f.Name != "parallel" { // the default of --parallel depends on the machine
+				description += "; by default " + f.DefValue
 			}
-			fmt.Fprintf(&out, "%s| `%s` | %s |\n", heading, strings.TrimSpace("--"+f.Name+" "+strings.ReplaceAll(value, "|", `\|`)), strings.ReplaceAll(words, "|", `\|`))
+			fmt.Fprintf(&out, "%s| `%s` | %s |\n", heading, strings.TrimSpace("--"+f.Name+" "+strings.ReplaceAll(value, "|", `\|`)), strings.ReplaceAll(description, "|", `\|`))
 			heading = ""
 		})
 	}

@@ -19,22 +19,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// compareOptions are the flags of `kafkasim compare`.
+// compareOptions holds the flags of `kafkasim compare`.
 type compareOptions struct {
-	set, setA, setB []string
-	seed            *uint64 // nil for that of A
-	replications    int     // 0 for the greater number of the two, at least leastReplications
-	plane           string
-	years           yearsFlag
-	json            string // file, "-" for stdout, or ""
-	markdown        string // likewise
-	vary            []string
-	metrics         []string
-	alpha           float64
-	gate            string // percent, "" without
-	quiet, tenants  bool
-	parallel        int
-	day             dayOptions
+	overrides, overridesA, overridesB []string
+	seed                              *uint64 // nil means use the seed of A
+	replications                      int     // 0 means the larger count of A and B, at least minCompareRuns
+	model                             string
+	years                             yearsFlag
+	jsonPath                          string // "-" for stdout, "" for none
+	markdownPath                      string // "-" for stdout, "" for none
+	sweeps                            []string
+	metricGlobs                       []string
+	alpha                             float64
+	regressionThreshold               string // --fail-on-regression in percent; "" if not set
+	quiet, byTenant                   bool
+	parallel                          int
+	realDay                           realDayOptions
 }
 
 func (s *session) compareCommand() *cobra.Command {
@@ -60,150 +60,151 @@ func (s *session) compareCommand() *cobra.Command {
 			"      --metric 'records.lost.*' --metric produce.stall\n" +
 			"  kafkasim compare day.json --with measured.csv --report day.html\n" +
 			"  kafkasim compare mine.yaml --vary consumers.readers.members=4,8,16",
-		Args: arguments(1, 2),
+		Args: argCountBetween(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("seed") {
 				o.seed = &seed
 			}
 			if cmd.Flags().Changed("replications") && o.replications < 1 {
-				return usage(fmt.Errorf("--runs %d: at least 1 is needed", o.replications))
+				return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.replications))
 			}
-			if o.tenants {
+			if o.byTenant {
 				return s.compareTenants(cmd.Context(), args, &o)
 			}
-			if len(o.vary) > 0 {
-				return s.compareVaried(cmd.Context(), args, &o)
+			if len(o.sweeps) > 0 {
+				return s.compareVariants(cmd.Context(), args, &o)
 			}
-			if len(args) == 1 && len(o.day.with) == 0 && len(o.setA)+len(o.setB) > 0 { // against itself, changed
+			if len(args) == 1 && len(o.realDay.measuredFiles) == 0 && len(o.overridesA)+len(o.overridesB) > 0 { // compare the scenario with a modified copy
 				args = append(args, args[0])
 			}
-			if err := o.day.check(args, &o); err != nil {
+			if err := o.realDay.validate(args, &o); err != nil {
 				return err
 			}
-			return promptly(cmd.Context(), func() error {
-				if len(o.day.with) > 0 {
-					return s.compareDay(cmd.Context(), args[0], &o)
+			return runInterruptibly(cmd.Context(), func() error {
+				if len(o.realDay.measuredFiles) > 0 {
+					return s.compareWithRealDay(cmd.Context(), args[0], &o)
 				}
 				return s.compareResults(cmd.Context(), args, &o)
 			})
 		},
 	}
-	setFlag(cmd, &o.set)
-	s.alertsFlag(cmd)
-	o.day.add(cmd)
-	varyFlag(cmd, &o.vary)
+	addSetFlag(cmd, &o.overrides)
+	s.addAlertsFlag(cmd)
+	o.realDay.addFlags(cmd)
+	addVaryFlag(cmd, &o.sweeps)
 	flags := cmd.Flags()
-	flags.BoolVar(&o.tenants, "tenants", false, "instead of B, A without its quotas, and each of its tenants on a cluster of its own")
-	flags.StringArrayVar(&o.setA, "set-a", nil, "as --set, of A alone, `PATH=VALUE`; repeatable")
-	flags.StringArrayVar(&o.setB, "set-b", nil, "as --set, of B alone, `PATH=VALUE`; repeatable")
+	flags.BoolVar(&o.byTenant, "tenants", false, "instead of B, A without its quotas, and each of its tenants on a cluster of its own")
+	flags.StringArrayVar(&o.overridesA, "set-a", nil, "as --set, of A alone, `PATH=VALUE`; repeatable")
+	flags.StringArrayVar(&o.overridesB, "set-b", nil, "as --set, of B alone, `PATH=VALUE`; repeatable")
 	flags.Uint64Var(&seed, "seed", 0, "the seed of both, a `NUMBER`, instead of A's")
 	flags.IntVar(&o.replications, "replications", 0, "how many runs of both, a `NUMBER`, instead of the greater one of theirs and at least 12")
-	flags.StringArrayVar(&o.metrics, "metric", nil, "compare only metrics whose name with labels, or rows whose title, fits `GLOB`, in which * stands for anything; repeatable")
+	flags.StringArrayVar(&o.metricGlobs, "metric", nil, "compare only metrics whose name with labels, or rows whose title, fits `GLOB`, in which * stands for anything; repeatable")
 	flags.Float64Var(&o.alpha, "alpha", 0.05, "the level of the tests, a `NUMBER`: how often a difference may be seen where there is none")
-	flags.StringVar(&o.gate, "fail-on-regression", "", "end with 99 if a metric that has a better side is worse in B, by more than `PERCENT` where that is given")
+	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "", "end with 99 if a metric that has a better side is worse in B, by more than `PERCENT` where that is given")
 	flags.Lookup("fail-on-regression").NoOptDefVal = "0"
-	flags.StringVar(&o.json, "json", "", "write the comparison as JSON to `FILE`, or to stdout if that is -")
-	flags.StringVar(&o.markdown, "markdown", "", "write the comparison as Markdown to `FILE`, or to stdout if that is -")
-	howFlags(cmd, &o.plane, &o.quiet)
-	o.years.add(cmd)
+	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE`, or to stdout if that is -")
+	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE`, or to stdout if that is -")
+	addSimulationFlags(cmd, &o.model, &o.quiet)
+	o.years.addFlags(cmd)
 	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
-	s.fullFlag(cmd)
+	s.addFullFlag(cmd)
 	return cmd
 }
 
-// check refuses flags that make no sense, and returns the percent of the gate.
-func (o *compareOptions) check(names []string) (percent float64, err error) {
-	if err := (&runOptions{plane: o.plane, parallel: o.parallel}).check(1); err != nil {
+// validate checks the flags and returns the --fail-on-regression threshold in percent.
+func (o *compareOptions) validate(names []string) (percent float64, err error) {
+	if err := (&runOptions{model: o.model, parallel: o.parallel}).validate(1); err != nil {
 		return 0, err
 	}
 	switch {
 	case names[0] == "-" && names[1] == "-":
-		return 0, usage(errors.New("only one of A and B can be read from stdin"))
-	case o.json == "-" && o.markdown == "-":
-		return 0, usage(errors.New("--json - and --markdown - cannot both have stdout"))
+		return 0, usageError(errors.New("only one of A and B can be read from stdin"))
+	case o.jsonPath == "-" && o.markdownPath == "-":
+		return 0, usageError(errors.New("--json - and --markdown - cannot both have stdout"))
 	case !(o.alpha > 0 && o.alpha < 1):
-		return 0, usage(fmt.Errorf("--alpha %v: a level lies between 0 and 1", o.alpha))
-	case o.gate == "":
+		return 0, usageError(fmt.Errorf("--alpha %v: a level lies between 0 and 1", o.alpha))
+	case o.regressionThreshold == "":
 		return 0, nil
 	}
-	percent, err = strconv.ParseFloat(o.gate, 64)
+	percent, err = strconv.ParseFloat(o.regressionThreshold, 64)
 	if err != nil || !(percent >= 0) {
-		return 0, usage(fmt.Errorf("--fail-on-regression=%s: write a number of percent, 0 or more", o.gate))
+		return 0, usageError(fmt.Errorf("--fail-on-regression=%s: write a number of percent, 0 or more", o.regressionThreshold))
 	}
 	return percent, nil
 }
 
-// compareResults reads both sides, runs those that are scenarios, compares, and
-// writes the comparison everywhere it was asked for.
+// compareResults reads A and B, simulates whichever is a scenario, compares the results and writes
+// the comparison to every requested output.
 func (s *session) compareResults(ctx context.Context, names []string, o *compareOptions) error {
-	percent, err := o.check(names)
+	percent, err := o.validate(names)
 	if err != nil {
 		return err
 	}
-	s.full = s.full || len(o.metrics) > 0 // who names rows wants to see them
+	s.printAllTables = s.printAllTables || len(o.metricGlobs) > 0 // rows selected with --metric are always shown
 	sides, err := s.readSides(names, o)
 	if err != nil {
 		return err
 	}
-	out, err := s.claimForms(o)
-	if err = errors.Join(err, o.day.page.claim(s)); err != nil {
+	out, err := s.createCompareOutputs(o)
+	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
 		return err
 	}
 	for i := range sides {
-		if err := s.runSide(ctx, &sides[i], o); err != nil {
+		if err := s.simulateSide(ctx, &sides[i], o); err != nil {
 			return err
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
-		Version: version, Alpha: o.alpha, Metrics: o.metrics, Gate: o.gate != "", Percent: percent,
+		Version: version, Alpha: o.alpha, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
 	})
 	if errors.Is(err, compare.ErrNoMetric) {
-		return usage(err)
+		return usageError(err)
 	}
 	if err != nil {
 		return err
 	}
 	if err := errors.Join(
-		o.day.page.write(s, o.quiet, func(w io.Writer) error { return render.ComparisonHTML(w, c, sides[0].Set, sides[1].Set) }),
-		s.writeForms(o, out, forms{
+		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set) }),
+		s.writeComparison(o, out, comparisonWriters{
 			json:     c.WriteJSON,
-			markdown: func(w io.Writer) error { return render.ComparisonMarkdown(w, c) },
-			table:    func(w io.Writer, t render.TerminalOptions) error { return render.Comparison(w, c, t) },
+			markdown: func(w io.Writer) error { return render.WriteComparisonMarkdown(w, c) },
+			table:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteComparison(w, c, t) },
 		}),
 	); err != nil {
 		return err
 	}
-	return ended(c.ExitCode())
+	return silentExit(c.ExitCode())
 }
 
-// runSide runs a side that is a scenario.
-func (s *session) runSide(ctx context.Context, side *side, o *compareOptions) error {
+// simulateSide simulates one side of a comparison and stores the result in it. It does nothing if
+// the side is a saved result.
+func (s *session) simulateSide(ctx context.Context, side *compareSide, o *compareOptions) error {
 	if side.spec == nil {
 		return nil
 	}
-	shown := *side.spec
-	shown.Name = cmp.Or(side.progress, shown.Name)
-	p := s.watch(&shown, o.quiet)
-	replayer := replay.Replayer{Spec: side.spec, Plane: o.plane, Cache: &s.stock}
-	options := s.modelOptions(&runOptions{plane: o.plane, parallel: o.parallel}, p)
-	options.Studied = replayer.KeepStudy
-	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // a comparison has no verdicts
-	p.end()
+	displayed := *side.spec
+	displayed.Name = cmp.Or(side.progressLabel, displayed.Name)
+	p := s.newProgress(&displayed, o.quiet)
+	replayer := replay.Replayer{Spec: side.spec, Model: o.model, Cache: &s.incidentCache}
+	options := s.modelOptions(&runOptions{model: o.model, parallel: o.parallel}, p)
+	options.OnYearStudy = replayer.SetYearStudy
+	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // a comparison needs no verdicts
+	p.finish()
 	if err != nil {
-		return broken(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
+		return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
 	}
 	side.Set = set
-	if o.day.page.path == "" || len(o.day.with) > 0 || o.tenants {
+	if o.realDay.report.path == "" || len(o.realDay.measuredFiles) > 0 || o.byTenant {
 		return nil
 	}
 	replayer.Set = set
-	return broken(ctx, replayer.FindCause(ctx)) // which the page of two results tells
+	return wrapIfInterrupted(ctx, replayer.FindCause(ctx)) // the HTML report shows the root cause
 }
 
-// claimForms begins the files of --json and --markdown, by their paths.
-func (s *session) claimForms(o *compareOptions) (out map[string]*file, err error) {
-	out = map[string]*file{}
-	for _, path := range []string{o.json, o.markdown} {
+// createCompareOutputs creates the files for --json and --markdown and returns them keyed by path.
+func (s *session) createCompareOutputs(o *compareOptions) (out map[string]*outputFile, err error) {
+	out = map[string]*outputFile{}
+	for _, path := range []string{o.jsonPath, o.markdownPath} {
 		if out[path], err = s.files.create(path); err != nil {
 			return out, err
 		}
@@ -211,52 +212,52 @@ func (s *session) claimForms(o *compareOptions) (out map[string]*file, err error
 	return out, nil
 }
 
-// forms are ways to write a comparison.
-type forms struct {
+// comparisonWriters holds one function for each output format of a comparison.
+type comparisonWriters struct {
 	json, markdown func(io.Writer) error
 	table          func(io.Writer, render.TerminalOptions) error
 }
 
-// writeForms writes the table to stdout, or what was asked for there, and the
-// files. What cannot be written in one place is still written in the others.
-func (s *session) writeForms(o *compareOptions, out map[string]*file, f forms) error {
-	var unwritten error
-	table := true
-	for _, form := range []struct {
+// writeComparison writes the requested files and prints the table, unless another format was
+// directed to stdout. A failure to write one output does not prevent the others from being written.
+func (s *session) writeComparison(o *compareOptions, out map[string]*outputFile, f comparisonWriters) error {
+	var writeErr error
+	printTable := true
+	for _, format := range []struct {
 		to    string
 		write func(io.Writer) error
-	}{{o.json, f.json}, {o.markdown, f.markdown}} {
-		if form.to == "" {
+	}{{o.jsonPath, f.json}, {o.markdownPath, f.markdown}} {
+		if format.to == "" {
 			continue
 		}
 		var text bytes.Buffer
-		if err := form.write(&text); err != nil {
+		if err := format.write(&text); err != nil {
 			return err
 		}
-		if f := out[form.to]; f != nil {
-			unwritten = errors.Join(unwritten, f.commit(text.Bytes()))
+		if f := out[format.to]; f != nil {
+			writeErr = errors.Join(writeErr, f.commit(text.Bytes()))
 			continue
 		}
-		table = false
+		printTable = false
 		_, err := s.stdout.Write(text.Bytes())
-		unwritten = errors.Join(unwritten, err)
+		writeErr = errors.Join(writeErr, err)
 	}
-	if !table {
-		return unwritten
+	if !printTable {
+		return writeErr
 	}
 	var text bytes.Buffer
 	if err := f.table(&text, s.terminalOptions()); err != nil {
 		return err
 	}
 	_, err := s.stdout.Write(text.Bytes())
-	return errors.Join(unwritten, err)
+	return errors.Join(writeErr, err)
 }
 
-// planes returns an error if a side cannot be run on the plane.
-func planes(specs []*scenario.Spec, plane string) error {
+// checkModelSupport returns an error if the given model cannot simulate one of the specs.
+func checkModelSupport(specs []*scenario.Spec, model string) error {
 	for _, spec := range specs {
-		if _, err := models.ChoosePlane(spec, plane); err != nil {
-			return &codedError{exitInvalid, err}
+		if _, err := models.ChooseModel(spec, model); err != nil {
+			return &exitError{exitInvalid, err}
 		}
 	}
 	return nil

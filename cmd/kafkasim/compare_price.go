@@ -5,13 +5,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// monthlyPrice is what a scenario's own cluster costs per month on AWS; 0 if it cannot be priced.
+// monthlyPrice returns the monthly cost of the scenario's cluster on AWS, or 0 if the cost cannot
+// be determined.
 func monthlyPrice(spec *scenario.Spec) float64 {
-	o := usualPlan()
-	q, err := o.questionOf(spec)
+	o := defaultPlanOptions()
+	q, err := o.requestFromSpec(spec)
 	if err != nil {
 		return 0
 	}
 	brokers := spec.Clusters[0].Brokers
-	return plan.AWS().Price(&q.Demand, len(brokers), brokers[0].Hardware.Name)
+	return plan.AWSCatalogue().ClusterPrice(&q.Demand, len(brokers), brokers[0].Hardware.Name)
 }

@@ -14,149 +14,150 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// A side is one of the two that are compared: a result, or a scenario to run.
-type side struct {
+// A compareSide is one of the two inputs of a comparison: a saved result or a scenario to simulate.
+type compareSide struct {
 	compare.Input
-	text     text           // of a scenario
-	spec     *scenario.Spec // to be run; nil for a result that was read
-	progress string         // what it is called while it runs; "": by its scenario's name
+	text          scenarioText   // set only for a scenario
+	spec          *scenario.Spec // nil for a saved result
+	progressLabel string         // name shown in progress output; "" for the scenario's name
 }
 
-// readSides reads both sides, and makes those that are scenarios fit to be compared:
-// of one seed, and of equally many replications.
-func (s *session) readSides(names []string, o *compareOptions) ([]side, error) {
-	sides := make([]side, len(names))
+// readSides reads A and B. Sides that are scenarios get the same seed and the same number of
+// replications, so that they can be compared run by run.
+func (s *session) readSides(names []string, o *compareOptions) ([]compareSide, error) {
+	sides := make([]compareSide, len(names))
 	for i, name := range names {
 		var err error
 		if sides[i], err = s.readSide(name); err != nil {
 			return nil, err
 		}
 	}
-	own := [][]string{o.setA, o.setB}
-	if err := refuseChanges(sides, own, o); err != nil {
+	sideOverrides := [][]string{o.overridesA, o.overridesB}
+	if err := rejectOverridesOnResults(sides, sideOverrides, o); err != nil {
 		return nil, err
 	}
 	for i := range sides {
 		if sides[i].Set == nil {
-			sides[i].Changes = slices.Concat(o.set, own[i])
+			sides[i].Overrides = slices.Concat(o.overrides, sideOverrides[i])
 		}
 	}
 	if _, err := s.parseSides(sides); err != nil {
 		return nil, err
 	}
-	o.fit(sides)
+	o.alignSeedAndRuns(sides)
 	if _, err := s.parseSides(sides); err != nil {
 		return nil, err
 	}
-	specs, err := o.years.overSides(sides)
+	specs, err := o.years.applyToSides(sides)
 	if err != nil {
 		return nil, err
 	}
-	for i := range sides { // how both are run is not what tells them apart
+	for i := range sides { // do not list the shared seed and run count as differences
 		if sides[i].spec != nil {
-			sides[i].Changes = sides[i].Changes[len(sides[i].Changes)-len(o.set)-len(own[i]):]
+			sides[i].Overrides = sides[i].Overrides[len(sides[i].Overrides)-len(o.overrides)-len(sideOverrides[i]):]
 		}
 	}
-	return sides, planes(specs, o.plane)
+	return sides, checkModelSupport(specs, o.model)
 }
 
-// readSide finds out what a name stands for: a result where the text is a JSON
-// object with metrics, else a scenario.
-func (s *session) readSide(name string) (side, error) {
-	whole, err := s.input(name, anySize) // a result may be larger than any scenario
+// readSide reads the named input as a saved result if it is a JSON object with a "metrics" key, and
+// as a scenario otherwise.
+func (s *session) readSide(name string) (compareSide, error) {
+	data, err := s.readInput(name, noSizeLimit) // a result may exceed the size limit for scenarios
 	if errors.Is(err, fs.ErrNotExist) {
-		t, err := s.text(name)
-		return side{text: s.withRules(t), Input: compare.Input{Source: name}}, err
+		t, err := s.readScenarioText(name)
+		return compareSide{text: s.withAlertRules(t), Input: compare.Input{Source: name}}, err
 	}
 	if err != nil {
-		return side{}, fmt.Errorf("cannot read %s: %w", name, err)
+		return compareSide{}, fmt.Errorf("cannot read %s: %w", name, err)
 	}
 	in := compare.Input{Source: name}
-	if !isResult(whole) {
-		t := text{name: name, source: whole, read: s.filesBeside(name)}
+	if !isResult(data) {
+		t := scenarioText{name: name, source: data, readFile: s.relativeFileReader(name)}
 		if name == "-" {
-			t = text{name: "stdin", source: whole}
+			t = scenarioText{name: "stdin", source: data}
 		}
-		return side{text: s.withRules(t), Input: in}, nil
+		return compareSide{text: s.withAlertRules(t), Input: in}, nil
 	}
-	if len(s.rules) > 0 {
-		return side{}, usage(fmt.Errorf("--alerts: %s is a result, which has no scrapes any more; give its scenario, or write it with `kafkasim run --alerts`", name))
+	if len(s.alertRuleFiles) > 0 {
+		return compareSide{}, usageError(fmt.Errorf("--alerts: %s is a result, which has no scrapes any more; give its scenario, or write it with `kafkasim run --alerts`", name))
 	}
-	if in.Set, err = result.Read(bytes.NewReader(yamltree.Plain(whole))); err != nil {
-		return side{}, usage(fmt.Errorf("%s: %w", name, err))
+	if in.Set, err = result.Read(bytes.NewReader(yamltree.NormalizeText(data))); err != nil {
+		return compareSide{}, usageError(fmt.Errorf("%s: %w", name, err))
 	}
-	return side{Input: in}, nil
+	return compareSide{Input: in}, nil
 }
 
-// refuseChanges refuses flags that have nothing to change: a result is what it is.
-func refuseChanges(sides []side, own [][]string, o *compareOptions) error {
+// rejectOverridesOnResults returns a usage error if a flag that modifies a scenario is applied to a
+// saved result.
+func rejectOverridesOnResults(sides []compareSide, sideOverrides [][]string, o *compareOptions) error {
 	results := 0
 	for i, letter := range []string{"a", "b"} {
 		if sides[i].Set == nil {
 			continue
 		}
 		results++
-		if len(own[i]) > 0 {
-			return usage(fmt.Errorf("--set-%s: %s is a result, which nothing can change; give its scenario", letter, sides[i].Source))
+		if len(sideOverrides[i]) > 0 {
+			return usageError(fmt.Errorf("--set-%s: %s is a result, which nothing can change; give its scenario", letter, sides[i].Source))
 		}
 	}
-	if results == len(sides) && (len(o.set) > 0 || o.seed != nil || o.replications > 0) {
-		return usage(errors.New("--set, --seed and --runs are for scenarios; A and B are results, which nothing can change"))
+	if results == len(sides) && (len(o.overrides) > 0 || o.seed != nil || o.replications > 0) {
+		return usageError(errors.New("--set, --seed and --runs are for scenarios; A and B are results, which nothing can change"))
 	}
 	return nil
 }
 
-// parseSides parses the sides that are scenarios, with their changes, or prints all
-// the problems of both and ends the program.
-func (s *session) parseSides(sides []side) ([]*scenario.Spec, error) {
-	var toRun []*side
-	var texts []text
+// parseSides parses the sides that are scenarios, with their overrides. If either is invalid, it
+// prints the problems of both and returns an error with exitInvalid.
+func (s *session) parseSides(sides []compareSide) ([]*scenario.Spec, error) {
+	var toRun []*compareSide
+	var texts []scenarioText
 	for i := range sides {
 		side := &sides[i]
 		if side.Set != nil {
 			continue
 		}
-		changes, err := overrides(side.Changes)
+		changes, err := parseOverrides(side.Overrides)
 		if err != nil {
 			return nil, err
 		}
-		side.text.changes = changes
+		side.text.overrides = changes
 		toRun, texts = append(toRun, side), append(texts, side.text)
 	}
-	specs, err := s.parseAll(texts, text.parse)
+	specs, err := s.parseAll(texts, scenarioText.parse)
 	if err != nil {
 		return nil, err
 	}
 	for i, side := range toRun {
 		side.spec = specs[i]
-		for k, o := range side.spec.Overrides[:len(side.Changes)] { // in which passwords are hidden
-			side.Changes[k] = o.String()
+		for k, o := range side.spec.Overrides[:len(side.Overrides)] { // the parsed overrides mask passwords
+			side.Overrides[k] = o.String()
 		}
 	}
 	return specs, nil
 }
 
-// leastReplications is how many replications of scenarios are compared unless
-// something says otherwise: twins that differ all to one side have a P of 2⁻¹¹, which
-// is seen at 5 % among a hundred rows.
-const leastReplications = 12
+// minCompareRuns is the default minimum number of replications for comparing scenarios. If all 12
+// pairs of runs differ in the same direction, the p-value is 2⁻¹¹, which is significant at the 5%
+// level even among a hundred rows.
+const minCompareRuns = 12
 
-// fit adds to the changes of the sides that are scenarios what makes the two
-// comparable: a result's seed and number of replications, else A's seed and the
-// greater number, at least leastReplications, unless the flags say otherwise.
-func (o *compareOptions) fit(sides []side) {
+// alignSeedAndRuns adds seed and replication overrides to the sides that are scenarios, so that
+// both sides are comparable. The flags take precedence, followed by the values of a saved result.
+// Otherwise it uses the seed of A and the larger replication count, at least minCompareRuns.
+func (o *compareOptions) alignSeedAndRuns(sides []compareSide) {
 	var seed *uint64
 	replications, fixed := 0, false
 	for i := range sides {
-		own, n, is := sides[i].drawn()
-		if !is {
+		sideSeed, n, ok := sides[i].seedAndRuns()
+		if !ok {
 			continue
 		}
-		read := sides[i].Set != nil // and cannot be changed any more
-		if seed == nil || read {
-			seed = &own
+		isSaved := sides[i].Set != nil // a saved result's seed and run count are fixed
+		if seed == nil || isSaved {
+			seed = &sideSeed
 		}
-		if read {
+		if isSaved {
 			replications, fixed = n, true
 		} else if !fixed {
 			replications = max(replications, n)
@@ -169,23 +170,23 @@ func (o *compareOptions) fit(sides []side) {
 	case o.replications > 0:
 		replications = o.replications
 	case !fixed:
-		replications = max(replications, leastReplications)
+		replications = max(replications, minCompareRuns)
 	}
 	for i := range sides {
 		if side := &sides[i]; side.Set == nil {
-			// What the user says of one side alone comes last, and counts.
-			side.Changes = slices.Concat([]string{
+			// The user's overrides come last, so that they take precedence.
+			side.Overrides = slices.Concat([]string{
 				"seed=" + strconv.FormatUint(*seed, 10), "replications=" + strconv.Itoa(replications),
-			}, side.Changes)
+			}, side.Overrides)
 		}
 	}
 }
 
-// drawn is the seed of a side and how many replications it has; false where it was
-// measured, which has no seed to share.
-func (in *side) drawn() (seed uint64, replications int, is bool) {
-	if in.Set == nil {
-		return in.spec.Seed, in.spec.Replications, true
+// seedAndRuns returns the side's seed and number of replications. It returns ok == false for a
+// result measured on real Kafka, which has no seed to share.
+func (s *compareSide) seedAndRuns() (seed uint64, replications int, ok bool) {
+	if s.Set == nil {
+		return s.spec.Seed, s.spec.Replications, true
 	}
-	return in.Set.Seed, in.Set.Replications, in.Set.Origin == result.Simulated
+	return s.Set.Seed, s.Set.Replications, s.Set.Origin == result.Simulated
 }

@@ -15,125 +15,129 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// compareTenants runs a scenario without its quotas, with them, and each of its tenants alone.
+// compareTenants simulates a scenario without its quotas, with its quotas, and with each tenant on
+// a dedicated cluster, and writes the comparison.
 func (s *session) compareTenants(ctx context.Context, names []string, o *compareOptions) error {
-	scenario, spec, err := s.sharedCluster(names, o)
+	base, spec, err := s.readMultiTenantScenario(names, o)
 	if err != nil {
 		return err
 	}
 	all := spec.Tenants()
-	if n := len(all); n < 2 || n > mostVaried {
-		return usage(fmt.Errorf("--tenants: %s has %d, and 2 to %d are compared; a tenant is topics with all who write and read them", spec.Name, n, mostVaried))
+	if n := len(all); n < 2 || n > maxVariants {
+		return usageError(fmt.Errorf("--tenants: %s has %d, and 2 to %d are compared; a tenant is topics with all who write and read them", spec.Name, n, maxVariants))
 	}
-	plane, err := models.ChoosePlane(spec, o.plane) // the same for all: a day does not count what waits for machines
+	model, err := models.ChooseModel(spec, o.model) // one model for all variants: flow ignores queueing at brokers
 	if err != nil {
-		return &codedError{exitInvalid, err}
+		return &exitError{exitInvalid, err}
 	}
-	if o.plane = plane; plane == "years" {
-		return usage(errors.New("--tenants compares minutes or days; give the scenario a shorter duration"))
+	if o.model = model; model == "years" {
+		return usageError(errors.New("--tenants compares minutes or days; give the scenario a shorter duration"))
 	}
-	runs, notes := ways(scenario, spec, all)
-	if plane == "flow" {
+	runs, notes := tenancyVariants(base, spec, all)
+	if model == "flow" {
 		notes = append(notes, "A day does not count what waits for an overloaded broker; simulate the minutes around a burst with --plane batch.")
 	}
-	out, err := s.claimForms(o)
-	if err = errors.Join(err, o.day.page.claim(s)); err != nil {
+	out, err := s.createCompareOutputs(o)
+	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
 		return err
 	}
 	for i := range runs {
-		side := side{spec: runs[i].Spec, progress: fmt.Sprintf("%s (%d of %d)", runs[i].Way, i+1, len(runs))}
-		if err := s.runSide(ctx, &side, o); err != nil {
+		side := compareSide{spec: runs[i].Spec, progressLabel: fmt.Sprintf("%s (%d of %d)", runs[i].Layout, i+1, len(runs))}
+		if err := s.simulateSide(ctx, &side, o); err != nil {
 			return err
 		}
 		runs[i].Set = side.Set
 		for _, b := range side.spec.Clusters[0].Brokers {
-			runs[i].Price += plan.Monthly(b.Hardware.PricePerHour)
+			runs[i].MonthlyPrice += plan.MonthlyPrice(b.Hardware.PricePerHour)
 		}
 	}
-	t := tenants.Of(all, runs, notes)
+	t := tenants.NewTable(all, runs, notes)
 	return errors.Join(
-		o.day.page.write(s, o.quiet, func(w io.Writer) error { return render.TenantsHTML(w, t) }),
-		s.writeForms(o, out, forms{
+		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteTenantsHTML(w, t) }),
+		s.writeComparison(o, out, comparisonWriters{
 			json:     t.WriteJSON,
-			markdown: func(w io.Writer) error { return render.TenantsMarkdown(w, t) },
-			table:    func(w io.Writer, o render.TerminalOptions) error { return render.Tenants(w, t, o) },
+			markdown: func(w io.Writer) error { return render.WriteTenantsMarkdown(w, t) },
+			table:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteTenants(w, t, o) },
 		}),
 	)
 }
 
-// sharedCluster reads the scenario whose tenants are compared.
-func (s *session) sharedCluster(names []string, o *compareOptions) (text, *scenario.Spec, error) {
+// readMultiTenantScenario validates the flags for --tenants and reads the scenario, which must have
+// one cluster and no services.
+func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (scenarioText, *scenario.Spec, error) {
 	switch {
 	case len(names) > 1:
-		return text{}, nil, usage(fmt.Errorf("unexpected argument %s: --tenants takes the place of B", names[1]))
-	case len(o.vary)+len(o.day.with)+len(o.metrics)+len(o.setA)+len(o.setB) > 0 || o.gate != "" || o.day.starts != "" || o.years != 0:
-		return text{}, nil, usage(errors.New("--tenants does not go with --vary, --with, --starts, --years, --metric, --fail-on-regression, --set-a and --set-b"))
+		return scenarioText{}, nil, usageError(fmt.Errorf("unexpected argument %s: --tenants takes the place of B", names[1]))
+	case len(o.sweeps)+len(o.realDay.measuredFiles)+len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.realDay.startTime != "" || o.years != 0:
+		return scenarioText{}, nil, usageError(errors.New("--tenants does not go with --vary, --with, --starts, --years, --metric, --fail-on-regression, --set-a and --set-b"))
 	}
-	if err := o.checkVaried(names); err != nil {
-		return text{}, nil, err
+	if err := o.validateVary(names); err != nil {
+		return scenarioText{}, nil, err
 	}
-	texts, err := s.texts(names, o.changes())
+	texts, err := s.readScenarioTexts(names, o.commonOverrides())
 	if err != nil {
-		return text{}, nil, err
+		return scenarioText{}, nil, err
 	}
-	specs, err := s.parseAll(texts, text.parse)
+	specs, err := s.parseAll(texts, scenarioText.parse)
 	switch {
 	case err != nil:
-		return text{}, nil, err
+		return scenarioText{}, nil, err
 	case len(specs[0].Clusters) != 1 || len(specs[0].Services) > 0:
-		return text{}, nil, usage(errors.New("--tenants takes a scenario of one cluster that they share, without services"))
+		return scenarioText{}, nil, usageError(errors.New("--tenants takes a scenario of one cluster that they share, without services"))
 	}
 	return texts[0], specs[0], nil
 }
 
-// ways are the clusters to run, and what there is to know of them.
-func ways(scenario text, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.Run, notes []string) {
-	runs = []tenants.Run{{Way: tenants.Shared, Spec: spec.WithoutQuotas()}}
+// tenancyVariants returns the configurations to simulate (shared, shared with quotas, and one
+// dedicated cluster per tenant) and explanatory notes for the report.
+func tenancyVariants(base scenarioText, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.Run, notes []string) {
+	runs = []tenants.Run{{Layout: tenants.LayoutShared, Spec: spec.WithoutQuotas()}}
 	notes = []string{"An island has the same machines and faults, and as many brokers as its tenant's peak takes with one of them lost."}
 	if spec.HasQuotas() {
-		runs = append(runs, tenants.Run{Way: tenants.Quotas, Spec: spec})
+		runs = append(runs, tenants.Run{Layout: tenants.LayoutQuotas, Spec: spec})
 	} else {
 		notes = append(notes, "The scenario has no quotas; --set producers."+spec.Producers[0].Name+".config.producer_byte_rate=10MB/s gives a producer one.")
 	}
 	for k := range all {
-		alone, err := island(scenario, spec, &all[k])
+		dedicated, err := dedicatedClusterSpec(base, spec, &all[k])
 		if err != nil {
-			alone = spec.Alone(&all[k])
+			dedicated = spec.WithOnlyTenant(&all[k])
 			notes = append(notes, fmt.Sprintf("The island of %s is as large as the shared cluster: %v.", all[k].Name, err))
 		}
-		runs = append(runs, tenants.Run{Way: tenants.Islands, Alone: k, Spec: alone})
+		runs = append(runs, tenants.Run{Layout: tenants.LayoutIslands, TenantIndex: k, Spec: dedicated})
 	}
 	return runs, notes
 }
 
-// island is a tenant on as many brokers as it needs by the arithmetic of plan.
-func island(scenarioText text, spec *scenario.Spec, t *scenario.Tenant) (*scenario.Spec, error) {
-	o, c := usualPlan(), &spec.Clusters[0]
-	o.survive = "broker"
-	q, err := o.questionOf(spec.Alone(t))
+// dedicatedClusterSpec returns a spec in which tenant t runs alone, on as many brokers as the
+// capacity formulas of `kafkasim plan` require.
+func dedicatedClusterSpec(base scenarioText, spec *scenario.Spec, t *scenario.Tenant) (*scenario.Spec, error) {
+	o, c := defaultPlanOptions(), &spec.Clusters[0]
+	o.failureToSurvive = "broker"
+	q, err := o.requestFromSpec(spec.WithOnlyTenant(t))
 	if err != nil {
 		return nil, err
 	}
-	q.Demand.Within(c)
-	machine, replicas := c.Brokers[0].Hardware, 0
+	q.Demand.SetZonesFrom(c)
+	hardware, replicas := c.Brokers[0].Hardware, 0
 	for _, i := range t.Topics {
 		replicas += spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor
 	}
-	b, fewest := plan.Of(machine), max(q.Demand.Fewest, min(len(c.Founders()), c.Config.OffsetsReplicationFactor))
-	n := q.Demand.Enough(&b, fewest, max(fewest, replicas))
+	b, minBrokers := plan.CapacityOf(hardware), max(q.Demand.MinBrokers, min(len(c.InitialBrokers()), c.Config.OffsetsReplicationFactor))
+	n := q.Demand.FewestSufficientBrokers(&b, minBrokers, max(minBrokers, replicas))
 	if n == 0 {
 		return nil, errors.New("it has too few partitions for as many brokers as its peak takes")
 	}
-	if n == len(c.Founders()) {
-		return spec.Alone(t), nil
+	if n == len(c.InitialBrokers()) {
+		return spec.WithOnlyTenant(t), nil
 	}
-	scenarioText.changes = append(slices.Clip(scenarioText.changes), scenario.Override{Path: "cluster.brokers", Value: strconv.Itoa(n)})
-	resized, problems := scenarioText.parse()
+	base.overrides = append(slices.Clip(base.overrides), scenario.Override{Path: "cluster.brokers", Value: strconv.Itoa(n)})
+	resized, problems := base.parse()
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("with %d brokers, %s", n, problems[0].Message)
 	}
-	if machine.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers), func(x scenario.Broker) bool { return *x.Hardware != *machine }) {
+	if hardware.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers), func(x scenario.Broker) bool { return *x.Hardware != *hardware }) {
 		return nil, errors.New("its brokers do not each have a machine of the cluster's hardware")
 	}
-	return resized.Alone(t), nil
+	return resized.WithOnlyTenant(t), nil
 }

@@ -19,131 +19,133 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// mostVaried is how many runs of a scenario a table holds: nobody reads more rows.
-const mostVaried = 60
+// maxVariants is the maximum number of variants in one comparison. A longer table would be
+// unreadable.
+const maxVariants = 60
 
-// widestProgress is how much of a line of progress may say which run it is of.
-const widestProgress = 50
+// maxProgressLabelLen is the maximum length in bytes of a variant's label in a progress line.
+const maxProgressLabelLen = 50
 
-// A trial is the scenario with one value for each key that is varied.
-type trial struct {
-	values  []string // by key, as the user gave them
-	changes []string // PATH=VALUE that they come to
-	said    string   // the values with their keys, as the user gave them
-	spec    *scenario.Spec
+// A variant is the scenario with one value chosen for each key of --vary.
+type variant struct {
+	values    []string // one per key, as the user typed them
+	overrides []string // the resulting PATH=VALUE overrides
+	label     string   // the KEY=VALUE pairs, as the user typed them
+	spec      *scenario.Spec
 }
 
-func varyFlag(cmd *cobra.Command, vary *[]string) {
+func addVaryFlag(cmd *cobra.Command, vary *[]string) {
 	cmd.Flags().StringArrayVar(vary, "vary", nil, "instead of B, several values for a key of A, `PATH=VALUE,VALUE,…`; twice: each with each")
 }
 
-// checkVaried refuses flags that make no sense together with --vary.
-func (o *compareOptions) checkVaried(names []string) error {
+// validateVary returns a usage error if an argument or flag conflicts with --vary.
+func (o *compareOptions) validateVary(names []string) error {
 	switch {
 	case len(names) > 1:
-		return usage(fmt.Errorf("unexpected argument %s: --vary takes the place of B", names[1]))
-	case len(o.day.with) > 0 || o.day.starts != "":
-		return usage(errors.New("--with and --starts compare a result with a real day, and not with --vary"))
-	case o.gate != "" || len(o.metrics)+len(o.setA)+len(o.setB) > 0:
-		return usage(errors.New("--metric, --fail-on-regression, --set-a and --set-b are for A and B, and not for --vary"))
-	case o.json == "-" && o.markdown == "-":
-		return usage(errors.New("--json - and --markdown - cannot both have stdout"))
+		return usageError(fmt.Errorf("unexpected argument %s: --vary takes the place of B", names[1]))
+	case len(o.realDay.measuredFiles) > 0 || o.realDay.startTime != "":
+		return usageError(errors.New("--with and --starts compare a result with a real day, and not with --vary"))
+	case o.regressionThreshold != "" || len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0:
+		return usageError(errors.New("--metric, --fail-on-regression, --set-a and --set-b are for A and B, and not for --vary"))
+	case o.jsonPath == "-" && o.markdownPath == "-":
+		return usageError(errors.New("--json - and --markdown - cannot both have stdout"))
 	}
-	return (&runOptions{plane: o.plane, parallel: o.parallel}).check(1)
+	return (&runOptions{model: o.model, parallel: o.parallel}).validate(1)
 }
 
-// trials are the values of all --vary, each with each, the last key's fastest.
-func trials(all []string) (keys []string, out []trial, err error) {
-	out = []trial{{}}
-	for _, text := range all {
+// expandVariants parses the --vary flags and returns their keys and the Cartesian product of their
+// values. The last key varies fastest.
+func expandVariants(sweeps []string) (keys []string, out []variant, err error) {
+	out = []variant{{}}
+	for _, text := range sweeps {
 		key, list, found := strings.Cut(text, "=")
 		key = strings.TrimSpace(key)
 		if !found || key == "" {
-			return nil, nil, usage(fmt.Errorf("--vary %s: write PATH=VALUE,VALUE, as in producers.playback.config.acks=1,all", text))
+			return nil, nil, usageError(fmt.Errorf("--vary %s: write PATH=VALUE,VALUE, as in producers.playback.config.acks=1,all", text))
 		}
-		values, err := vary.Split(list)
-		secret := func(value string) bool { return scenario.Override{Path: key, Value: value}.Secret() }
+		values, err := vary.SplitValues(list)
+		isSecret := func(value string) bool { return scenario.Override{Path: key, Value: value}.ContainsSecret() }
 		switch {
-		case secret(list) || slices.ContainsFunc(values, secret):
-			return nil, nil, usage(fmt.Errorf("--vary %s: a password or a private key changes nothing in a run; vary something else", key))
+		case isSecret(list) || slices.ContainsFunc(values, isSecret):
+			return nil, nil, usageError(fmt.Errorf("--vary %s: a password or a private key changes nothing in a run; vary something else", key))
 		case err != nil:
-			return nil, nil, usage(fmt.Errorf("--vary %s: %w", key, err))
+			return nil, nil, usageError(fmt.Errorf("--vary %s: %w", key, err))
 		case slices.Contains(keys, key):
-			return nil, nil, usage(fmt.Errorf("--vary %s: it is given twice; write all its values into one", key))
-		case len(out)*len(values) > mostVaried:
-			return nil, nil, usage(fmt.Errorf("--vary %s: these are %d runs; a table has at most %d", key, len(out)*len(values), mostVaried))
+			return nil, nil, usageError(fmt.Errorf("--vary %s: it is given twice; write all its values into one", key))
+		case len(out)*len(values) > maxVariants:
+			return nil, nil, usageError(fmt.Errorf("--vary %s: these are %d runs; a table has at most %d", key, len(out)*len(values), maxVariants))
 		}
 		keys = append(keys, key)
 		before := out
 		out = nil
 		for _, t := range before {
 			for _, value := range values {
-				out = append(out, trial{
-					values:  append(slices.Clip(t.values), value),
-					changes: append(slices.Clip(t.changes), key+"="+value),
-					said:    strings.TrimSpace(t.said + " " + key + "=" + value),
+				out = append(out, variant{
+					values:    append(slices.Clip(t.values), value),
+					overrides: append(slices.Clip(t.overrides), key+"="+value),
+					label:     strings.TrimSpace(t.label + " " + key + "=" + value),
 				})
 			}
 		}
 	}
 	if len(out) < 2 {
-		return nil, nil, usage(fmt.Errorf("--vary %s: that is one value; write several, as in 1,2, or use run with --set", keys[0]))
+		return nil, nil, usageError(fmt.Errorf("--vary %s: that is one value; write several, as in 1,2, or use run with --set", keys[0]))
 	}
 	return keys, out, nil
 }
 
-// compareVaried runs a scenario with one value after another for some of its keys, and writes
-// the table everywhere it was asked for.
-func (s *session) compareVaried(ctx context.Context, names []string, o *compareOptions) error {
-	if err := o.checkVaried(names); err != nil {
+// compareVariants simulates a scenario with every combination of the --vary values and writes the
+// table to every requested output.
+func (s *session) compareVariants(ctx context.Context, names []string, o *compareOptions) error {
+	if err := o.validateVary(names); err != nil {
 		return err
 	}
-	keys, tries, err := trials(o.vary)
+	keys, variants, err := expandVariants(o.sweeps)
 	if err != nil {
 		return err
 	}
-	one, err := s.readSide(names[0])
+	input, err := s.readSide(names[0])
 	switch {
 	case err != nil:
 		return err
-	case one.Set != nil:
-		return usage(fmt.Errorf("%s is a result, in which nothing can be varied; give its scenario", names[0]))
+	case input.Set != nil:
+		return usageError(fmt.Errorf("%s is a result, in which nothing can be varied; give its scenario", names[0]))
 	}
-	set := o.changes()
-	notes, err := kinds(one.text, set, keys, tries)
+	set := o.commonOverrides()
+	notes, err := adaptAutoscalerKinds(input.text, set, keys, variants)
 	if err != nil {
 		return err
 	}
-	if err := s.parseTrials(one.text, set, tries, o); err != nil {
+	if err := s.parseVariants(input.text, set, variants, o); err != nil {
 		return err
 	}
-	out, err := s.claimForms(o)
-	if err = errors.Join(err, o.day.page.claim(s)); err != nil {
+	out, err := s.createCompareOutputs(o)
+	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
 		return err
 	}
-	values := make([][]string, len(tries))
-	for i := range tries {
-		values[i] = tries[i].values
+	values := make([][]string, len(variants))
+	for i := range variants {
+		values[i] = variants[i].values
 	}
-	runs, interrupted, err := s.runTrials(ctx, tries, vary.Names(keys, values), o)
+	runs, interrupted, err := s.runVariants(ctx, variants, vary.RunNames(keys, values), o)
 	if err != nil {
 		return err
 	}
-	t := vary.Of(keys, runs, notes)
+	t := vary.NewTable(keys, runs, notes)
 	return errors.Join(
-		o.day.page.write(s, o.quiet, func(w io.Writer) error { return render.VariedHTML(w, t) }),
-		s.writeForms(o, out, forms{
+		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteSweepHTML(w, t) }),
+		s.writeComparison(o, out, comparisonWriters{
 			json:     t.WriteJSON,
-			markdown: func(w io.Writer) error { return render.VariedMarkdown(w, t) },
-			table:    func(w io.Writer, o render.TerminalOptions) error { return render.Varied(w, t, o) },
+			markdown: func(w io.Writer) error { return render.WriteSweepMarkdown(w, t) },
+			table:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteSweep(w, t, o) },
 		}),
 		interrupted,
 	)
 }
 
-// changes are those of --set, --seed and --runs.
-func (o *compareOptions) changes() []string {
-	set := slices.Clone(o.set)
+// commonOverrides returns the PATH=VALUE overrides that result from --set, --seed and --runs.
+func (o *compareOptions) commonOverrides() []string {
+	set := slices.Clone(o.overrides)
 	if o.seed != nil {
 		set = append(set, "seed="+strconv.FormatUint(*o.seed, 10))
 	}
@@ -153,91 +155,93 @@ func (o *compareOptions) changes() []string {
 	return set
 }
 
-// runTrials runs and judges one after the other, under the names that progress has for them. An interrupt leaves those
-// that are done, if there is something to compare.
-func (s *session) runTrials(ctx context.Context, tries []trial, called []string, o *compareOptions) (runs []vary.Run, interrupted, err error) {
-	runs = make([]vary.Run, 0, len(tries))
-	for i := range tries {
-		if len(tries[i].said) <= widestProgress {
-			called[i] = tries[i].said
+// runVariants simulates and evaluates the variants in order, showing their labels in the progress
+// output. After an interrupt it returns the finished variants, provided that there are at least two
+// to compare.
+func (s *session) runVariants(ctx context.Context, variants []variant, labels []string, o *compareOptions) (runs []vary.Run, interrupted, err error) {
+	runs = make([]vary.Run, 0, len(variants))
+	for i := range variants {
+		if len(variants[i].label) <= maxProgressLabelLen {
+			labels[i] = variants[i].label
 		}
-		spec, shown := tries[i].spec, *tries[i].spec
-		shown.Name = fmt.Sprintf("%s (%d of %d)", called[i], i+1, len(tries))
-		set, err := s.evaluate(ctx, spec, kafkasim.Options{Plane: o.plane, Workers: o.parallel}, s.watch(&shown, o.quiet), nil)
+		spec, displayed := variants[i].spec, *variants[i].spec
+		displayed.Name = fmt.Sprintf("%s (%d of %d)", labels[i], i+1, len(variants))
+		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.model, Workers: o.parallel}, s.newProgress(&displayed, o.quiet), nil)
 		if err != nil {
 			if ctx.Err() == nil || len(runs) < 2 {
-				return nil, nil, broken(ctx, fmt.Errorf("%s: %w", spec.Name, err))
+				return nil, nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
 			}
-			interrupted = &codedError{exitInterrupted, fmt.Errorf("interrupted; these are the first %d of %d", len(runs), len(tries))}
+			interrupted = &exitError{exitInterrupted, fmt.Errorf("interrupted; these are the first %d of %d", len(runs), len(variants))}
 			break
 		}
-		runs = append(runs, vary.Run{Values: tries[i].values, Spec: spec, Set: set, Price: monthlyPrice(spec)})
+		runs = append(runs, vary.Run{Values: variants[i].values, Spec: spec, Set: set, MonthlyPrice: monthlyPrice(spec)})
 	}
 	return runs, interrupted, nil
 }
 
-// kinds lets a trial that names another kind of autoscaler have what that kind needs, and says
-// what that is. Only a scenario that is valid as it stands says what both kinds know.
-func kinds(scenario text, set, keys []string, tries []trial) (notes []string, err error) {
-	if scenario.changes, err = overrides(set); err != nil {
+// adaptAutoscalerKinds adds the required overrides to each variant that switches to another kind of
+// autoscaler, and returns notes that describe them. It does nothing if the base scenario is
+// invalid, because the settings that both kinds share are taken from it.
+func adaptAutoscalerKinds(base scenarioText, set, keys []string, variants []variant) (notes []string, err error) {
+	if base.overrides, err = parseOverrides(set); err != nil {
 		return nil, err
 	}
-	spec, problems := parse.Scenario(scenario.name, scenario.source, parse.Options{Overrides: scenario.changes, ReadFile: scenario.read})
+	spec, problems := parse.Scenario(base.name, base.source, parse.Options{Overrides: base.overrides, ReadFile: base.readFile})
 	if len(problems) > 0 {
 		return nil, nil
 	}
-	for i := range tries {
-		t := &tries[i]
-		var first, rest []string // what replaces an autoscaler comes before what changes it
+	for i := range variants {
+		t := &variants[i]
+		var first, rest []string // replace the autoscaler before modifying it
 		for k, key := range keys {
-			changes, note := vary.Kind(spec, key, t.values[k])
+			changes, note := vary.AutoscalerOverrides(spec, key, t.values[k])
 			if first = append(first, changes...); len(changes) == 0 {
-				rest = append(rest, t.changes[k])
+				rest = append(rest, t.overrides[k])
 			}
 			if note != "" && !slices.Contains(notes, note) {
 				notes = append(notes, note)
 			}
 		}
-		t.changes = append(first, rest...)
+		t.overrides = append(first, rest...)
 	}
 	return notes, nil
 }
 
-// parseTrials parses the scenario with each trial's values. What is wrong with all of them is said
-// once; what is wrong with one value is said with the value.
-func (s *session) parseTrials(scenario text, set []string, tries []trial, o *compareOptions) error {
-	said := make([]string, len(tries))
-	broken := false
-	for i := range tries {
-		changes, err := overrides(append(slices.Clip(set), tries[i].changes...))
+// parseVariants parses the scenario once per variant. A problem common to all variants is printed
+// once; other problems are printed with the variant's values.
+func (s *session) parseVariants(base scenarioText, set []string, variants []variant, o *compareOptions) error {
+	messages := make([]string, len(variants))
+	anyInvalid := false
+	for i := range variants {
+		changes, err := parseOverrides(append(slices.Clip(set), variants[i].overrides...))
 		if err != nil {
 			return err
 		}
-		scenario.changes = changes
-		spec, problems := scenario.parse()
-		said[i] = parse.RenderProblems(scenario.source, problems)
+		base.overrides = changes
+		spec, problems := base.parse()
+		messages[i] = parse.RenderProblems(base.source, problems)
 		if len(problems) == 0 {
-			err := o.years.overOne(&spec)
+			err := o.years.applyTo(&spec)
 			if err == nil {
-				_, err = models.ChoosePlane(spec, o.plane)
+				_, err = models.ChooseModel(spec, o.model)
 			}
 			if err != nil {
-				said[i] = err.Error() + "\n"
+				messages[i] = err.Error() + "\n"
 			}
 		}
-		tries[i].spec, broken = spec, broken || said[i] != ""
+		variants[i].spec, anyInvalid = spec, anyInvalid || messages[i] != ""
 	}
-	if !broken {
+	if !anyInvalid {
 		return nil
 	}
-	if len(slices.Compact(slices.Clone(said))) == 1 {
-		s.say("%s", strings.TrimRight(said[0], "\n"))
-		return ended(exitInvalid)
+	if len(slices.Compact(slices.Clone(messages))) == 1 {
+		s.logf("%s", strings.TrimRight(messages[0], "\n"))
+		return silentExit(exitInvalid)
 	}
-	for i := range tries {
-		if said[i] != "" {
-			s.say("with %s:\n%s", tries[i].said, strings.TrimRight(said[i], "\n"))
+	for i := range variants {
+		if messages[i] != "" {
+			s.logf("with %s:\n%s", variants[i].label, strings.TrimRight(messages[i], "\n"))
 		}
 	}
-	return ended(exitInvalid)
+	return silentExit(exitInvalid)
 }

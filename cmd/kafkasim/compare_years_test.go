@@ -16,7 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const yearToCompare = `scenario: small
+const yearlyComparisonScenario = `scenario: small
 duration: 1 h
 cluster: {brokers: 6, controllers: 3, racks: 3, hardware: i3en.2xlarge}
 topics: [{name: t, partitions: 12, replication_factor: 3, config: {min.insync.replicas: 2}}]
@@ -24,13 +24,13 @@ producers: [{name: p, topic: t, instances: 2, rate: 20 MB/s, record_size: 1 KiB,
 consumers: [{group: g, topics: [t], members: 3, processing: {time: 0.1 ms}}]
 `
 
-// sumsOfYears simulates nothing: acks=all takes longer and loses less, and with three copies nothing was seen to
-// be lost.
-func sumsOfYears(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-	set := partial(spec, spec.Replications)
-	set.Partial, set.Plane, set.About = false, "years", result.AboutSpec(spec)
+// fakeYearlySimulator returns canned yearly results: acks=all has higher latency and loses less,
+// and with three replicas no loss is observed.
+func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	set := emptyPartialResult(spec, spec.Replications)
+	set.Partial, set.Plane, set.About = false, "years", result.NewAbout(spec)
 	nines := result.Metric{Name: "durability.acked.nines", Kind: result.Ratio, Mean: 5.2, CI95: result.Interval{Low: 5.1, High: 5.4}}
-	set.Years = &result.Years{Span: 1, Latency: result.YearLatency{Median: 0.002, P99: 0.005}}
+	set.Years = &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{Median: 0.002, P99: 0.005}}
 	if spec.Producers[0].Config.Acks == scenario.AcksAll {
 		set.Years.Latency.P99, nines.Mean, nines.CI95 = 0.009, 7.1, result.Interval{Low: 6.6, High: 7.7}
 		if spec.Topics[0].ReplicationFactor > 2 {
@@ -42,49 +42,50 @@ func sumsOfYears(_ context.Context, spec *scenario.Spec, _ models.Options) (*res
 	return set, nil
 }
 
-// TestSettingsOverYearsAreWeighed: durability stands beside latency, availability and price, in the table, for
-// programs, and as one figure in which each setting tells its values.
-func TestSettingsOverYearsAreWeighed(t *testing.T) {
+// TestCompareYearsShowsDurabilityTradeOffs checks that durability is reported next to latency,
+// availability and cost: in the table, in the JSON, and in one figure with a tooltip for each
+// configuration.
+func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 	dir := t.TempDir()
 	file, page, table := filepath.Join(dir, "small.yaml"), filepath.Join(dir, "page.html"), filepath.Join(dir, "table.json")
-	if err := os.WriteFile(file, []byte(yearToCompare), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(yearlyComparisonScenario), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	args := []string{"compare", file, "--years", "1", "--vary", "producers.p.config.acks=1,all", "--vary", "topics.t.replication_factor=2,3", "--quiet", "--report", page}
-	got := execute(sumsOfYears, append(args, "--json", table)...)
-	if got.code != exitDone {
+	got := execute(fakeYearlySimulator, append(args, "--json", table)...)
+	if got.code != exitOK {
 		t.Fatalf("exit code %d: %s", got.code, got.stderr)
 	}
-	var told vary.Table
-	if err := json.Unmarshal([]byte(content(t, table)), &told); err != nil {
+	var decoded vary.Table
+	if err := json.Unmarshal([]byte(mustReadFile(t, table)), &decoded); err != nil {
 		t.Fatal(err)
 	}
-	figure := func(row int, name string) float64 {
-		for i := range told.Columns {
-			if told.Columns[i].Name == name {
-				return float64(told.Rows[row].Figures[i])
+	cell := func(row int, name string) float64 {
+		for i := range decoded.Columns {
+			if decoded.Columns[i].Name == name {
+				return float64(decoded.Rows[row].Figures[i])
 			}
 		}
-		t.Fatalf("there is no %s in %+v", name, told.Columns)
+		t.Fatalf("there is no %s in %+v", name, decoded.Columns)
 		return 0
 	}
-	if two, three := figure(0, vary.PriceColumn), figure(1, vary.PriceColumn); two <= 0 || three < two*1.1 { // a third copy has to be kept and sent
+	if two, three := cell(0, vary.PriceColumn), cell(1, vary.PriceColumn); two <= 0 || three < two*1.1 { // a third replica adds storage and traffic costs
 		t.Errorf("two copies cost %.0f a month, three %.0f", two, three)
 	}
 	// The price is for the scenario's own 6 brokers, which alone cost 6 × $0.904 per hour.
-	if price := figure(0, vary.PriceColumn); price < 6*0.904*720 {
+	if price := cell(0, vary.PriceColumn); price < 6*0.904*720 {
 		t.Errorf("6 brokers of type i3en.2xlarge cost $%.0f per month", price)
 	}
-	if one, all := figure(0, vary.LatencyColumn), figure(2, vary.LatencyColumn); one != 0.005 || all != 0.009 {
+	if one, all := cell(0, vary.LatencyColumn), cell(2, vary.LatencyColumn); one != 0.005 || all != 0.009 {
 		t.Errorf("acks=1 takes %g s, acks=all %g s", one, all)
 	}
-	html := content(t, page)
+	html := mustReadFile(t, page)
 	if !strings.Contains(html, "<title>acks all, RF 3\nnines ≥ 9.5\np99 latency 9 ms") {
 		t.Error("the figure does not tell what acks=all with three copies is like")
 	}
-	keepPage(t, page)
-	chromium := browser(t)
-	for width, s := range seen(t, chromium, page) {
+	savePageForReview(t, page)
+	chromium := requireChromium(t)
+	for width, s := range inspectPage(t, chromium, page) {
 		if s.Figures != 1 || len(s.Found) > 0 {
 			t.Errorf("a window of %d shows %d figures; %v", width, s.Figures, s.Found)
 		}
@@ -93,7 +94,7 @@ func TestSettingsOverYearsAreWeighed(t *testing.T) {
 
 // With min.insync.replicas=2, two replicas meet the objectives too, but every broker failure then stops writes.
 func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
-	effort.Long(t, "TestRecommendation in reports/compare/vary")
+	effort.SkipUnlessLong(t, "TestRecommendationWeighsDrawbacksAndObjectives in reports/compare/vary")
 	t.Parallel()
 	got := execute(models.Simulate, "compare", filepath.Join("testdata", "orders-over-a-year.yaml"), "--years", "1", "--quiet",
 		"--vary", "producers.checkout.config.acks=1,all", "--vary", "topics.orders.replication_factor=2,3")

@@ -13,23 +13,24 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// TestDocsShowValidFiles: what a page shows of a file can be read, and kafkasim accepts what it shows
-// of a scenario.
+// TestDocsShowValidFiles checks that every file shown in the docs can be parsed, and that kafkasim
+// accepts every scenario fragment.
 func TestDocsShowValidFiles(t *testing.T) {
 	t.Parallel()
-	whole := content(t, "testdata/docs/whole.yaml")
-	for _, p := range pages(t) {
-		dir := p.folder(t)
+	fullScenario := mustReadFile(t, "testdata/docs/whole.yaml")
+	for _, p := range readDocPages(t) {
+		dir := p.newWorkDir(t)
 		for _, b := range p.blocks {
-			if why := b.invalid(t, dir, whole); why != "" {
-				t.Errorf("%s:%d: %s", p.name, b.line, why)
+			if problem := b.validationProblem(t, dir, fullScenario); problem != "" {
+				t.Errorf("%s:%d: %s", p.name, b.line, problem)
 			}
 		}
 	}
 }
 
-// invalid says what is wrong with a block that shows a file, or "".
-func (b block) invalid(t *testing.T, dir, whole string) string {
+// validationProblem returns a description of what is wrong with the file shown in the code block,
+// or "" if it is valid.
+func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) string {
 	t.Helper()
 	switch b.language {
 	case "", "sh", "bash":
@@ -39,7 +40,7 @@ func (b block) invalid(t *testing.T, dir, whole string) string {
 		}
 	case "go": // the examples are compiled and run as tests
 		unindented := strings.NewReplacer("\t", "").Replace
-		if !strings.Contains(unindented(content(t, root+"/example_test.go")), unindented(b.text)) {
+		if !strings.Contains(unindented(mustReadFile(t, repoRoot+"/example_test.go")), unindented(b.text)) {
 			return "this code is not in example_test.go"
 		}
 	case "properties":
@@ -53,11 +54,11 @@ func (b block) invalid(t *testing.T, dir, whole string) string {
 		if err := yaml.Unmarshal([]byte(b.text), &keys); err != nil {
 			return err.Error()
 		}
-		if b.file() != "" && keys["scenario"] == nil || keys["apiVersion"] != nil {
-			return "" // it is for others to read
+		if b.fileName() != "" && keys["scenario"] == nil || keys["apiVersion"] != nil {
+			return "" // the YAML is for another tool, not a scenario
 		}
-		write(t, dir, "part.yaml", completed(b.text, keys, whole))
-		if got := execute(nil, "validate", filepath.Join(dir, "part.yaml")); got.code != exitDone {
+		writeFileUnder(t, dir, "part.yaml", completeScenarioFragment(b.text, keys, fullScenario))
+		if got := execute(nil, "validate", filepath.Join(dir, "part.yaml")); got.code != exitOK {
 			return got.stderr + got.stdout
 		}
 	default:
@@ -66,81 +67,83 @@ func (b block) invalid(t *testing.T, dir, whole string) string {
 	return ""
 }
 
-// completed is a scenario of which a page shows a part. Keys that the part lacks are taken from a whole
-// one; where the part has topics of its own, producers and groups too are its own. A rate is a
-// producer's, and an autoscaler a group's.
-func completed(part string, keys map[string]any, whole string) string {
+// completeScenarioFragment turns a fragment from the docs into a full scenario by taking the
+// missing keys from fullScenario. A fragment with its own topics gets no producers or consumers
+// from it. A top-level rate is wrapped in a producer, and an autoscaler in a consumer group.
+func completeScenarioFragment(fragment string, keys map[string]any, fullScenario string) string {
 	for key, owner := range map[string]string{
 		"rate":       "producers:\n  - name: app\n    topic: events\n    record_size: 1 KiB\n",
 		"autoscaler": "consumers:\n  - group: billing\n    topics: [events]\n    processing: {time: 0.4 ms}\n",
 	} {
 		if keys[key] != nil {
-			part = owner + "    " + strings.TrimSpace(part) + "\n"
+			fragment = owner + "    " + strings.TrimSpace(fragment) + "\n"
 			keys[strings.SplitN(owner, ":", 2)[0]] = true
 		}
 	}
-	for _, section := range regexp.MustCompile(`(?m)^\w+:.*\n(?:^ .*\n)*`).FindAllString(whole, -1) {
+	for _, section := range regexp.MustCompile(`(?m)^\w+:.*\n(?:^ .*\n)*`).FindAllString(fullScenario, -1) {
 		key, _, _ := strings.Cut(section, ":")
 		ownTopics := keys["topics"] != nil && (key == "producers" || key == "consumers")
 		if keys[key] == nil && !ownTopics && (key != "cluster" || keys["clusters"] == nil) {
-			part += section
+			fragment += section
 		}
 	}
-	return part
+	return fragment
 }
 
-// TestDocsLinkToWhatThereIs: pages, their headings, and files of the repository that a page names.
-func TestDocsLinkToWhatThereIs(t *testing.T) {
+// TestDocsLinksResolve checks that the pages, headings and repository files that the docs refer to
+// exist.
+func TestDocsLinksResolve(t *testing.T) {
 	t.Parallel()
-	all := pages(t)
+	all := readDocPages(t)
 	for _, pattern := range []string{"*.md", "models/kafka/*.md", "reports/studies/*/*.md", "scenarios/*/*.md"} {
-		files, err := filepath.Glob(filepath.Join(root, pattern))
+		files, err := filepath.Glob(filepath.Join(repoRoot, pattern))
 		if err != nil || len(files) == 0 {
 			t.Errorf("there is no %s: %v", pattern, err)
 		}
 		for _, file := range files {
-			all = append(all, pageOf(strings.TrimPrefix(file, root+"/"), content(t, file)))
+			all = append(all, parseDocPage(strings.TrimPrefix(file, repoRoot+"/"), mustReadFile(t, file)))
 		}
 	}
 	for _, p := range all {
 		for _, link := range regexp.MustCompile(`\]\(([^)#:]*)(#[^)]*)?\)`).FindAllStringSubmatch(p.text, -1) {
-			target := filepath.Join(root, filepath.Dir(p.name), link[1])
+			target := filepath.Join(repoRoot, filepath.Dir(p.name), link[1])
 			if link[1] == "" {
-				target = filepath.Join(root, p.name)
+				target = filepath.Join(repoRoot, p.name)
 			}
 			if _, err := os.Stat(target); err != nil {
 				t.Errorf("%s links to %s: %v", p.name, link[1], err)
-			} else if link[2] != "" && !strings.Contains(anchors(content(t, target)), link[2]+"\n") {
+			} else if link[2] != "" && !strings.Contains(headingAnchors(mustReadFile(t, target)), link[2]+"\n") {
 				t.Errorf("%s links to %s%s, and there is no such heading", p.name, link[1], link[2])
 			}
 		}
 		for _, file := range regexp.MustCompile("`((?:\\.ci|cmd|docs|harness|internal|models|reports|scenarios|sim)/[\\w./-]+)`").FindAllStringSubmatch(p.text, -1) {
-			if _, err := os.Stat(filepath.Join(root, file[1])); err != nil && p.name != kafkaRules { // which names Kafka's
+			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc { // that page names files in Kafka's repository
 				t.Errorf("%s names %s: %v", p.name, file[1], err)
 			}
 		}
 	}
 }
 
-// kafkaRules has Kafka's behaviour with its sources.
-const kafkaRules = "docs/kafka.md"
+// kafkaRulesDoc is the page that documents Kafka's behavior, with citations of its source.
+const kafkaRulesDoc = "docs/kafka.md"
 
-// TestCitedRulesAreThere: comments cite its sections, as in kafka.md A.8.
-func TestCitedRulesAreThere(t *testing.T) {
+// TestCitedKafkaRuleSectionsExist checks that every section cited in a comment, as in kafka.md A.8,
+// exists in that page.
+func TestCitedKafkaRuleSectionsExist(t *testing.T) {
 	t.Parallel()
-	text, cited := content(t, filepath.Join(root, kafkaRules)), 0
+	text, cited := mustReadFile(t, filepath.Join(repoRoot, kafkaRulesDoc)), 0
 	for _, folder := range []string{"cmd", "harness", "models", "reports", "scenarios"} {
-		err := fs.WalkDir(os.DirFS(filepath.Join(root, folder)), ".", func(path string, _ fs.DirEntry, err error) error {
+		err := fs.WalkDir(os.DirFS(filepath.Join(repoRoot, folder)), ".", func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !slices.Contains([]string{".go", ".txt", ".yaml"}, filepath.Ext(path)) {
 				return err
 			}
-			for _, place := range regexp.MustCompile(`kafka\.md ([0A-K])(\.\d+)?`).FindAllStringSubmatch(content(t, filepath.Join(root, folder, path)), -1) {
-				heading := "\n## " + place[1] + ". "
-				if strings.Contains("0ABCK", place[1]) && place[2] != "" { // others have numbered lists
-					heading = "\n### " + place[1] + place[2] + " "
+			for _, citation := range regexp.MustCompile(`kafka\.md ([0A-K])(\.\d+)?`).FindAllStringSubmatch(mustReadFile(t, filepath.Join(repoRoot, folder, path)), -1) {
+				heading := "\n## " + citation[1] + ". "
+				if strings.Contains("0ABCK", citation[1]) && citation[2] != "" { // the other sections have numbered lists instead of subheadings
+					heading = "\n### " + citation[1] + citation[2] + " "
 				}
 				if cited++; !strings.Contains(text, heading) {
-					t.Errorf("%s/%s cites %s, which %s does not have", folder, path, place[0], kafkaRules)
+					t.Errorf("%s/%s cites %s, which %s does not have", folder, path, citation[0], kafkaRulesDoc)
 				}
 			}
 			return nil
@@ -150,16 +153,17 @@ func TestCitedRulesAreThere(t *testing.T) {
 		}
 	}
 	if cited < 100 {
-		t.Errorf("only %d places cite %s", cited, kafkaRules)
+		t.Errorf("only %d places cite %s", cited, kafkaRulesDoc)
 	}
 }
 
-// anchors are the links to a page's headings, a line each, as GitHub and GitLab make them.
-func anchors(text string) string {
+// headingAnchors returns the anchor of each heading in a Markdown page, one per line, as GitHub and
+// GitLab generate them.
+func headingAnchors(text string) string {
 	var all strings.Builder
 	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(text, -1) {
-		kept := regexp.MustCompile(`[^\p{L}\p{N} _-]`).ReplaceAllString(strings.ToLower(heading[1]), "")
-		all.WriteString("#" + strings.ReplaceAll(kept, " ", "-") + "\n")
+		slug := regexp.MustCompile(`[^\p{L}\p{N} _-]`).ReplaceAllString(strings.ToLower(heading[1]), "")
+		all.WriteString("#" + strings.ReplaceAll(slug, " ", "-") + "\n")
 	}
 	return all.String()
 }

@@ -9,75 +9,76 @@ import (
 	"testing"
 )
 
-// root is the repository's folder, from this package.
-const root = "../.."
+// repoRoot is the repository's root directory, relative to this package.
+const repoRoot = "../.."
 
-// A page is README.md or one of docs/.
-type page struct {
-	name   string // from the repository's root
+// A docPage is README.md or a Markdown file in docs/.
+type docPage struct {
+	name   string // path relative to the repository root
 	text   string
-	blocks []block
+	blocks []codeBlock
 }
 
-// A block is what stands between two lines of three backticks.
-type block struct {
-	language string
-	line     int    // of the page, of its first line
-	at       int    // where its text begins in the page
-	text     string // with its last newline
-	prose    string // between the block before it and this one
+// A codeBlock is a fenced code block in a Markdown page.
+type codeBlock struct {
+	language       string
+	line           int    // line number of the block's first line in the page
+	offset         int    // byte offset of the block's text in the page
+	text           string // includes the final newline
+	precedingProse string // text between the previous block and this one
 }
 
-// pages are all that a reader may copy from.
-func pages(t *testing.T) []page {
+// readDocPages returns README.md and all pages in docs/, from which users may copy commands.
+func readDocPages(t *testing.T) []docPage {
 	t.Helper()
-	files, err := filepath.Glob(root + "/docs/*.md")
+	files, err := filepath.Glob(repoRoot + "/docs/*.md")
 	if err != nil || len(files) < 20 {
 		t.Fatalf("docs/ has %d pages: %v", len(files), err)
 	}
-	var all []page
-	for _, file := range append([]string{root + "/README.md"}, files...) {
-		all = append(all, pageOf(strings.TrimPrefix(file, root+"/"), content(t, file)))
+	var all []docPage
+	for _, file := range append([]string{repoRoot + "/README.md"}, files...) {
+		all = append(all, parseDocPage(strings.TrimPrefix(file, repoRoot+"/"), mustReadFile(t, file)))
 	}
 	return all
 }
 
-// pageOf finds the blocks of a page.
-func pageOf(name, text string) page {
-	p, end := page{name: name, text: text}, 0
+// parseDocPage extracts the code blocks of a Markdown page.
+func parseDocPage(name, text string) docPage {
+	p, end := docPage{name: name, text: text}, 0
 	for _, m := range regexp.MustCompile("(?ms)^```([a-z]*)\n(.*?)^```$").FindAllStringSubmatchIndex(text, -1) {
-		p.blocks = append(p.blocks, block{
-			language: text[m[2]:m[3]], text: text[m[4]:m[5]], at: m[4],
-			line: strings.Count(text[:m[4]], "\n") + 1, prose: strings.TrimSpace(text[end:m[0]]),
+		p.blocks = append(p.blocks, codeBlock{
+			language: text[m[2]:m[3]], text: text[m[4]:m[5]], offset: m[4],
+			line: strings.Count(text[:m[4]], "\n") + 1, precedingProse: strings.TrimSpace(text[end:m[0]]),
 		})
 		end = m[1]
 	}
 	return p
 }
 
-// commands are the lines of a block that a reader types: all of a block whose first line begins with
-// a program. Other blocks show text.
-func (b block) commands() []command {
+// commands returns the shell commands in the block. A block holds commands if it is marked as shell
+// code or starts with a known program; for any other block it returns nil.
+func (b codeBlock) commands() []docCommand {
 	const programs = `(bin/)?kafkasim|make|go|git|curl|podman|docker|sha256sum|source|[a-z]+=`
-	typed := b.language == "sh" || b.language == "bash" || b.language == "" && regexp.MustCompile(`^(`+programs+`)\b`).MatchString(b.text)
-	if !typed {
+	isShell := b.language == "sh" || b.language == "bash" || b.language == "" && regexp.MustCompile(`^(`+programs+`)\b`).MatchString(b.text)
+	if !isShell {
 		return nil
 	}
-	var all []command
+	var all []docCommand
 	line := b.line
 	for text := range strings.SplitSeq(strings.TrimSuffix(b.text, "\n"), "\n") {
 		if n := len(all); n > 0 && strings.HasSuffix(all[n-1].text, "\\") {
 			all[n-1].text += "\n" + text
 		} else if strings.TrimSpace(text) != "" {
-			all = append(all, command{text: text, line: line})
+			all = append(all, docCommand{text: text, line: line})
 		}
 		line++
 	}
 	return all
 }
 
-// file is the name that a block's first line gives its text, as in "# kafka/payments.yaml", or "".
-func (b block) file() string {
+// fileName returns the file name in the block's leading comment, as in "# kafka/payments.yaml", or
+// "".
+func (b codeBlock) fileName() string {
 	name := regexp.MustCompile(`^# ([\w./-]+\.[a-z]+)\b`).FindStringSubmatch(b.text)
 	if name == nil || b.language == "" {
 		return ""
@@ -85,14 +86,15 @@ func (b block) file() string {
 	return name[1]
 }
 
-// write writes a file below a folder, and never through a link that leads out of it.
-func write(t *testing.T, folder, name, text string) {
+// writeFileUnder writes a file inside folder. It never follows a symlink that leads out of the
+// folder.
+func writeFileUnder(t *testing.T, folder, name, text string) {
 	t.Helper()
-	below, err := os.OpenRoot(folder)
+	dir, err := os.OpenRoot(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = errors.Join(below.MkdirAll(filepath.Dir(name), 0o750), below.WriteFile(name, []byte(text), 0o600), below.Close())
+	err = errors.Join(dir.MkdirAll(filepath.Dir(name), 0o750), dir.WriteFile(name, []byte(text), 0o600), dir.Close())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,59 +11,60 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// steps are the commands of a workflow of GitHub, GitLab or pre-commit, in its order.
-func (b block) steps() []command {
+// workflowSteps returns the commands of a GitHub, GitLab or pre-commit workflow in the block, in
+// order.
+func (b codeBlock) workflowSteps() []docCommand {
 	var workflow yaml.MapSlice
-	if b.language != "yaml" || yaml.UnmarshalWithOptions([]byte(b.text), &workflow, yaml.UseOrderedMap()) != nil { // TestDocsShowValidFiles has the error
+	if b.language != "yaml" || yaml.UnmarshalWithOptions([]byte(b.text), &workflow, yaml.UseOrderedMap()) != nil { // TestDocsShowValidFiles reports the parse error
 		return nil
 	}
-	var all []command
-	for _, script := range scripts(workflow) {
-		all = append(all, command{line: b.line, text: strings.TrimSpace(script), step: true})
+	var all []docCommand
+	for _, script := range extractScripts(workflow) {
+		all = append(all, docCommand{line: b.line, text: strings.TrimSpace(script), isWorkflowStep: true})
 	}
 	return all
 }
 
-// scripts are what a part of a workflow runs.
-func scripts(part any) []string {
+// extractScripts returns the shell scripts that a node of a workflow's YAML runs.
+func extractScripts(node any) []string {
 	var all []string
-	switch part := part.(type) {
+	switch node := node.(type) {
 	case []any:
-		for _, each := range part {
-			all = append(all, scripts(each)...)
+		for _, each := range node {
+			all = append(all, extractScripts(each)...)
 		}
 	case yaml.MapSlice:
-		keys := part.ToMap()
+		keys := node.ToMap()
 		if keys["uses"] != nil {
 			if name, _, _ := strings.Cut(fmt.Sprint(keys["uses"]), "@"); strings.HasSuffix(name, "/kafkasim") {
-				return template("action.yml", "${{ inputs.%s }}", keys["with"])
+				return expandCITemplate("action.yml", "${{ inputs.%s }}", keys["with"])
 			}
-			return []string{action(fmt.Sprint(keys["uses"]), keys["with"])}
+			return []string{stubGitHubAction(fmt.Sprint(keys["uses"]), keys["with"])}
 		}
 		if keys["project"] != nil {
-			return template(fmt.Sprint(keys["file"]), "$[[ inputs.%s ]]", keys["inputs"])
+			return expandCITemplate(fmt.Sprint(keys["file"]), "$[[ inputs.%s ]]", keys["inputs"])
 		}
-		for _, item := range part {
+		for _, item := range node {
 			switch item.Key {
 			case "run", "entry":
-				all = append(all, environment(keys["env"])+fmt.Sprint(item.Value))
+				all = append(all, exportStatements(keys["env"])+fmt.Sprint(item.Value))
 			case "script":
-				all = append(all, texts(item.Value)...)
+				all = append(all, stringList(item.Value)...)
 			default:
-				all = append(all, scripts(item.Value)...)
+				all = append(all, extractScripts(item.Value)...)
 			}
 		}
-		if strategy, is := keys["strategy"].(yaml.MapSlice); is {
-			all = forEach(all, strategy.ToMap()["matrix"])
+		if strategy, ok := keys["strategy"].(yaml.MapSlice); ok {
+			all = expandMatrix(all, strategy.ToMap()["matrix"])
 		}
 	}
 	return all
 }
 
-// environment sets what a step has in its env.
-func environment(env any) string {
+// exportStatements returns shell statements that export the variables in a workflow step's env.
+func exportStatements(env any) string {
 	var out strings.Builder
-	if env, is := env.(yaml.MapSlice); is {
+	if env, ok := env.(yaml.MapSlice); ok {
 		for _, item := range env {
 			fmt.Fprintf(&out, "export %v='%v'\n", item.Key, item.Value)
 		}
@@ -71,15 +72,15 @@ func environment(env any) string {
 	return out.String()
 }
 
-// template is what a file of this repository runs in the workflows that name it, with the inputs that they give; written is
-// how one stands in the file.
-func template(file, written string, given any) []string {
-	source, err := os.ReadFile(filepath.Join(root, file))
+// expandCITemplate returns the scripts of a CI template in this repository, with the given input
+// values substituted. The placeholderFormat is the printf format of an input reference in the file.
+func expandCITemplate(file, placeholderFormat string, inputValues any) []string {
+	source, err := os.ReadFile(filepath.Join(repoRoot, file))
 	if err != nil {
 		return []string{"echo 'there is no " + file + "'; false"}
 	}
-	head, body, two := strings.Cut(string(source), "\n---\n") // GitLab has the inputs in a document of their own
-	if !two {
+	head, body, hasHeader := strings.Cut(string(source), "\n---\n") // GitLab declares the inputs in a separate YAML document
+	if !hasHeader {
 		body = head
 	}
 	var declared struct {
@@ -95,24 +96,24 @@ func template(file, written string, given any) []string {
 	values := map[string]string{"${{ github.action_path }}": "$GITHUB_ACTION_PATH"}
 	for _, inputs := range []map[string]struct{ Default string }{declared.Inputs, declared.Spec.Inputs} {
 		for name, input := range inputs {
-			values[fmt.Sprintf(written, name)] = input.Default
+			values[fmt.Sprintf(placeholderFormat, name)] = input.Default
 		}
 	}
-	if with, is := given.(yaml.MapSlice); is {
+	if with, ok := inputValues.(yaml.MapSlice); ok {
 		for _, item := range with {
-			values[fmt.Sprintf(written, item.Key)] = fmt.Sprint(item.Value)
+			values[fmt.Sprintf(placeholderFormat, item.Key)] = fmt.Sprint(item.Value)
 		}
 	}
-	all := scripts(job)
+	all := extractScripts(job)
 	for i := range all {
-		for place, value := range values {
-			all[i] = strings.ReplaceAll(all[i], place, value)
+		for placeholder, value := range values {
+			all[i] = strings.ReplaceAll(all[i], placeholder, value)
 		}
 	}
 	return all
 }
 
-func texts(list any) []string {
+func stringList(list any) []string {
 	var all []string
 	for _, each := range list.([]any) {
 		all = append(all, fmt.Sprint(each))
@@ -120,11 +121,11 @@ func texts(list any) []string {
 	return all
 }
 
-// forEach repeats the scripts of a job for each value of its matrix.
-func forEach(job []string, matrix any) []string {
+// expandMatrix repeats the scripts of a job for each combination of values in its matrix.
+func expandMatrix(job []string, matrix any) []string {
 	for _, item := range matrix.(yaml.MapSlice) {
 		var all []string
-		for _, value := range texts(item.Value) {
+		for _, value := range stringList(item.Value) {
 			for _, script := range job {
 				all = append(all, strings.ReplaceAll(script, fmt.Sprintf("${{ matrix.%v }}", item.Key), value))
 			}
@@ -134,10 +135,10 @@ func forEach(job []string, matrix any) []string {
 	return job
 }
 
-// action is what stands in for an action of GitHub.
-func action(uses string, options any) string {
+// stubGitHubAction returns a shell command that imitates a GitHub action.
+func stubGitHubAction(uses string, options any) string {
 	with := func(key string) string {
-		if options, is := options.(yaml.MapSlice); is && options.ToMap()[key] != nil {
+		if options, ok := options.(yaml.MapSlice); ok && options.ToMap()[key] != nil {
 			return strings.Join(strings.Fields(fmt.Sprint(options.ToMap()[key])), " ")
 		}
 		return ""
@@ -159,9 +160,10 @@ func action(uses string, options any) string {
 	return fmt.Sprintf("echo 'nobody says what stands in for %s with %v'; false", uses, options)
 }
 
-// TestNoWorkflowKeepsOthersWaiting: a check that pull requests have to pass reports for each of them,
-// also where nothing has changed that kafkasim reads.
-func TestNoWorkflowKeepsOthersWaiting(t *testing.T) {
+// TestDocumentedWorkflowsAlwaysReportStatus checks that the workflows in the docs run for every
+// pull request, even one that changes nothing that kafkasim reads. Otherwise a required check would
+// block the merge.
+func TestDocumentedWorkflowsAlwaysReportStatus(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, want string }{
 		{"on: {pull_request: {paths: [kafka/**]}, merge_group: }", "paths"},
@@ -171,21 +173,22 @@ func TestNoWorkflowKeepsOthersWaiting(t *testing.T) {
 		{"kafka: {rules: [{changes: [kafka/**/*]}]}", "changes"},
 		{"kafka: {rules: [{if: $CI_PIPELINE_SOURCE == 'merge_request_event'}]}", ""},
 	} {
-		if got := waiting(c.text); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+		if got := mergeBlockReason(c.text); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("of %s: %q, want %q", c.text, got, c.want)
 		}
 	}
-	for _, p := range pages(t) {
+	for _, p := range readDocPages(t) {
 		for _, b := range p.blocks {
-			if why := waiting(b.text); b.language == "yaml" && why != "" {
-				t.Errorf("%s:%d: %s", p.name, b.line, why)
+			if reason := mergeBlockReason(b.text); b.language == "yaml" && reason != "" {
+				t.Errorf("%s:%d: %s", p.name, b.line, reason)
 			}
 		}
 	}
 }
 
-// waiting says why a pull request may wait for ever for a workflow that it has to pass, or "".
-func waiting(text string) string {
+// mergeBlockReason returns why a pull request could wait forever for the workflow as a required
+// check, or "" if it cannot.
+func mergeBlockReason(text string) string {
 	var workflow struct{ On any }
 	if yaml.Unmarshal([]byte(text), &workflow) != nil {
 		return ""

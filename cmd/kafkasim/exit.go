@@ -4,53 +4,54 @@ import "errors"
 
 // Exit codes. Scripts depend on them.
 const (
-	exitDone         = 0   // and no objective failed
-	exitBroken       = 1   // something broke
-	exitUsage        = 2   // wrong arguments
+	exitOK           = 0   // success; no objective failed
+	exitRuntimeError = 1   // an I/O or internal error occurred
+	exitUsage        = 2   // invalid flags or arguments
 	exitInconclusive = 98  // an objective is inconclusive or has no data
 	exitFailed       = 99  // an objective failed
 	exitInvalid      = 104 // the scenario is invalid
-	exitInterrupted  = 130 // by a signal
+	exitInterrupted  = 130 // the program was interrupted by a signal
 )
 
-// A codedError ends the program with a code of its own. Its text may be empty
-// where all has been said.
-type codedError struct {
+// An exitError is an error that carries a process exit code. Its message is empty if everything has
+// already been reported.
+type exitError struct {
 	code int
-	err  error // may be nil
+	err  error // nil if there is no message to print
 }
 
-// Error is the text of the error within.
-func (e *codedError) Error() string {
+// Error returns the message of the wrapped error, or "" if there is none.
+func (e *exitError) Error() string {
 	if e.err == nil {
 		return ""
 	}
 	return e.err.Error()
 }
 
-// Unwrap is the error within.
-func (e *codedError) Unwrap() error { return e.err }
+// Unwrap returns the wrapped error.
+func (e *exitError) Unwrap() error { return e.err }
 
-// usage makes err one of wrong arguments; nil stays nil.
-func usage(err error) error {
+// usageError wraps err so that the program exits with exitUsage. It returns nil if err is nil.
+func usageError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &codedError{exitUsage, err}
+	return &exitError{exitUsage, err}
 }
 
-// ended ends the program with a code and without words.
-func ended(code int) error {
-	if code == exitDone {
+// silentExit returns an error that makes the program exit with code and print no message. It
+// returns nil for exitOK.
+func silentExit(code int) error {
+	if code == exitOK {
 		return nil
 	}
-	return &codedError{code: code}
+	return &exitError{code: code}
 }
 
-// exitCode is the code that err asks for.
+// exitCode returns the exit code carried by err, or exitRuntimeError if it has none.
 func exitCode(err error) int {
-	if coded, is := errors.AsType[*codedError](err); is {
-		return coded.code
+	if exitErr, ok := errors.AsType[*exitError](err); ok {
+		return exitErr.code
 	}
-	return exitBroken
+	return exitRuntimeError
 }

@@ -15,57 +15,60 @@ import (
 	"github.com/kafkasim/kafkasim/reports/trace"
 )
 
-// followOptions are the flags of `kafkasim run` that look into one replication.
-type followOptions struct {
-	trace       string // file, or ""
-	explain     string // what, or ""
-	replication int    // from 1; 0: the first in which it happened
+// replayOptions holds the flags of `kafkasim run` that replay one replication in detail: --trace,
+// --explain and --run.
+type replayOptions struct {
+	tracePath   string // "" if no trace is requested
+	explain     string // what to explain; "" if --explain is not set
+	replication int    // 1-based; 0 selects the first run in which the event occurred
 }
 
-// flags adds them to a command.
-func (o *followOptions) flags(cmd *cobra.Command) {
+// addFlags registers --trace, --explain and --run on cmd.
+func (o *replayOptions) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&o.trace, "trace", "", "write what happens in one run to `FILE`, for ui.perfetto.dev or chrome://tracing")
+	flags.StringVar(&o.tracePath, "trace", "", "write what happens in one run to `FILE`, for ui.perfetto.dev or chrome://tracing")
 	flags.StringVar(&o.explain, "explain", "", "explain step by step how the first record was lost or duplicated, the longest stall, lag, and autoscalers;\n"+
 		"`WHAT` names what, as in --explain=lost.buffer or --explain=all")
-	flags.Lookup("explain").NoOptDefVal = replay.First
+	flags.Lookup("explain").NoOptDefVal = replay.WorstMetrics
 	flags.IntVar(&o.replication, "replication", 0, "look into this one with --trace and --explain, a `NUMBER` from 1, instead of the first in which it happened")
 }
 
-// wanted says whether anything is to be looked into.
-func (o *followOptions) wanted() bool { return o.trace != "" || o.explain != "" }
+// isRequested reports whether --trace or --explain was given.
+func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.explain != "" }
 
-// check refuses what makes no sense, before anything runs.
-func (o *followOptions) check(names []string, json string) error {
+// validate returns a usage error if the replay flags conflict with each other, the scenario names
+// or --json.
+func (o *replayOptions) validate(names []string, jsonPath string) error {
 	switch {
-	case o.trace != "" && len(names) > 1:
-		return usage(errors.New("--trace holds one run of one scenario; run them one at a time"))
-	case o.explain != "" && json == "-":
-		return usage(errors.New("--json - leaves no room for --explain on stdout; write the JSON to a file"))
-	case o.trace == "-":
-		return usage(errors.New("--trace - : a trace goes to a file, as in --trace run.trace.json"))
-	case o.replication != 0 && !o.wanted():
-		return usage(errors.New("--run says which one --trace or --explain looks into; neither is asked for"))
+	case o.tracePath != "" && len(names) > 1:
+		return usageError(errors.New("--trace holds one run of one scenario; run them one at a time"))
+	case o.explain != "" && jsonPath == "-":
+		return usageError(errors.New("--json - leaves no room for --explain on stdout; write the JSON to a file"))
+	case o.tracePath == "-":
+		return usageError(errors.New("--trace - : a trace goes to a file, as in --trace run.trace.json"))
+	case o.replication != 0 && !o.isRequested():
+		return usageError(errors.New("--run says which one --trace or --explain looks into; neither is asked for"))
 	case o.replication < 0:
-		return usage(fmt.Errorf("--run %d: they are counted from 1", o.replication))
+		return usageError(fmt.Errorf("--run %d: they are counted from 1", o.replication))
 	}
 	for _, name := range names {
-		isNone := replay.Request{Metrics: name}.Validate()
-		if _, missing := os.Stat(name); isNone == nil && missing != nil && o.explain == replay.First {
-			return usage(fmt.Errorf("%s is what --explain can tell of, and no scenario; write --explain=%s", name, name))
+		topicErr := replay.Request{Metrics: name}.Validate()
+		if _, statErr := os.Stat(name); topicErr == nil && statErr != nil && o.explain == replay.WorstMetrics {
+			return usageError(fmt.Errorf("%s is what --explain can tell of, and no scenario; write --explain=%s", name, name))
 		}
 	}
-	return usage(o.request().Validate())
+	return usageError(o.request().Validate())
 }
 
-func (o *followOptions) request() replay.Request {
+func (o *replayOptions) request() replay.Request {
 	return replay.Request{Metrics: o.explain, Run: o.replication}
 }
 
-// follow prints the explanation for --explain, and writes the trace for --trace if file is not nil.
-func (s *session) follow(ctx context.Context, replayer *replay.Replayer, o *runOptions, file *file) error {
-	if o.follow.explain != "" {
-		text, err := replayer.Explain(ctx, o.follow.request(), s.width())
+// explainAndTrace prints the explanation for --explain, and writes the trace for --trace if file is
+// not nil.
+func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer, o *runOptions, file *outputFile) error {
+	if o.replay.explain != "" {
+		text, err := replayer.Explain(ctx, o.replay.request(), s.outputWidth())
 		if err != nil {
 			return err
 		}
@@ -76,17 +79,18 @@ func (s *session) follow(ctx context.Context, replayer *replay.Replayer, o *runO
 	if file == nil {
 		return nil
 	}
-	events, err := replayer.EventLog(ctx, o.follow.request())
+	events, err := replayer.EventLog(ctx, o.replay.request())
 	if err != nil || events == nil {
 		return err
 	}
 	return s.writeTrace(events, file, o.quiet)
 }
 
-// writeTrace writes a trace to its file, and says what it holds.
-func (s *session) writeTrace(followed *eventlog.Story, file *file, quiet bool) error {
+// writeTrace writes eventLog to file as a Perfetto trace. Unless quiet is set, it reports the
+// number of events and the size.
+func (s *session) writeTrace(eventLog *eventlog.Log, file *outputFile, quiet bool) error {
 	var text bytes.Buffer
-	events, err := trace.Write(&text, followed)
+	events, err := trace.Write(&text, eventLog)
 	if err != nil {
 		return err
 	}
@@ -94,10 +98,10 @@ func (s *session) writeTrace(followed *eventlog.Story, file *file, quiet bool) e
 		return err
 	}
 	if !quiet {
-		s.say("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", followed.Replication+1,
-			result.Number(float64(events)), result.Quantity(float64(text.Len()), "bytes"), file.name)
-		if followed.Limited {
-			s.say("the run had more events than were written down: the trace lacks the traffic of its end")
+		s.logf("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", eventLog.Replication+1,
+			result.FormatNumber(float64(events)), result.FormatQuantity(float64(text.Len()), "bytes"), file.name)
+		if eventLog.Incomplete {
+			s.logf("the run had more events than were written down: the trace lacks the traffic of its end")
 		}
 	}
 	return nil

@@ -13,419 +13,430 @@ import (
 	"time"
 )
 
-// errInterrupted is what writing a file meets once the program is ending.
+// errInterrupted is returned when a file is created or committed after the program has begun to
+// shut down.
 var errInterrupted = errors.New("interrupted before the file was written")
 
-// files are the only way to the user's files (a rule of the linter holds that), so that whatever he names
-// as an output takes the place of nothing that the command reads, and of no other output. Files are written
-// whole or not at all: under another name in the same folder first, then renamed.
-type files struct {
-	say        func(format string, args ...any)
-	extended   string // what others write to as well: it is added to, and never replaced
-	mutex      sync.Mutex
-	pending    map[*file]bool
-	closed     bool // nothing may be created or committed any more
-	taken      []takenFile
-	streams    []*os.File // stdout and stderr
-	unfinished bool       // what is written is a part of what was asked for
-	// hasty: somebody waits for the end of the program. The system writes its files through to the
-	// disk a little later by itself; until then a power cut may take one.
-	hasty bool
+// A fileManager handles all access to the user's files, which a linter rule enforces. It ensures
+// that an output never overwrites an input or another output of the same command. Files are written
+// atomically: first to a temporary file in the same directory, which is then renamed.
+type fileManager struct {
+	logf           func(format string, args ...any)
+	appendOnlyPath string // a file shared with other programs; appended to, never replaced
+	mutex          sync.Mutex
+	pending        map[*outputFile]bool
+	closed         bool // no more files may be created or committed
+	protected      []protectedFile
+	streams        []*os.File // stdout and stderr
+	isPartial      bool       // the outputs hold an incomplete result
+	// skipSync is set after an interrupt, when the user is waiting for the program to exit. The
+	// operating system flushes the files shortly afterwards; a power failure before then may lose
+	// one.
+	skipSync bool
 }
 
-// A takenFile is one whose place no output may take, and why.
-type takenFile struct {
-	info fs.FileInfo
-	why  string
+// A protectedFile is a file that no output may overwrite, with the reason to show in the error
+// message.
+type protectedFile struct {
+	info   fs.FileInfo
+	reason string
 }
 
-// Why an output may not take a file's place.
+// Reasons why an output may not overwrite a file. Each follows the file name in an error message.
 const (
-	isRead    = "is read by this command, and would be overwritten; write to another file"
-	isWritten = "is named for two outputs of this command; give each a file of its own"
+	reasonInput  = "is read by this command, and would be overwritten; write to another file"
+	reasonOutput = "is named for two outputs of this command; give each a file of its own"
 )
 
-// take notes a file that no output of the same command may replace. Devices and pipes cannot be.
-func (all *files) take(info fs.FileInfo, err error, why string) {
+// protect records a file that no output of this command may overwrite. It ignores devices and
+// pipes, which cannot be replaced.
+func (m *fileManager) protect(info fs.FileInfo, err error, reason string) {
 	if err != nil || !info.Mode().IsRegular() {
 		return
 	}
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	all.taken = append(all.taken, takenFile{info, why})
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.protected = append(m.protected, protectedFile{info, reason})
 }
 
-// redirected notes the files that the shell has given the program as its streams.
-func (all *files) redirected(stdin, stdout, stderr any) {
+// protectStdStreams protects the files to which the shell has redirected stdin, stdout and stderr.
+func (m *fileManager) protectStdStreams(stdin, stdout, stderr any) {
 	if f, isFile := stdin.(*os.File); isFile {
 		info, err := f.Stat()
-		all.take(info, err, isRead)
+		m.protect(info, err, reasonInput)
 	}
 	for _, stream := range []any{stdout, stderr} {
 		if f, isFile := stream.(*os.File); isFile {
 			info, err := f.Stat()
-			all.take(info, err, isWritten)
-			all.streams = append(all.streams, f)
+			m.protect(info, err, reasonOutput)
+			m.streams = append(m.streams, f)
 		}
 	}
 }
 
-// read reads a file of at most so many bytes, which then stays as it is.
-func (all *files) read(path string, most int64) ([]byte, error) {
+// read reads a file of at most maxBytes bytes and protects it from being overwritten by an output.
+func (m *fileManager) read(path string, maxBytes int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // it was only read
+	defer func() { _ = f.Close() }() // read-only, so a close error is harmless
 	info, err := f.Stat()
-	all.take(info, err, isRead)
-	if err == nil && info.Size() > most {
-		return nil, tooLarge(fmt.Sprintf("%s has %d MiB", path, 1+(info.Size()-1)>>20), most)
+	m.protect(info, err, reasonInput)
+	if err == nil && info.Size() > maxBytes {
+		return nil, fileTooLargeError(fmt.Sprintf("%s has %d MiB", path, 1+(info.Size()-1)>>20), maxBytes)
 	}
-	return upTo(most, path, f)
+	return readAtMost(maxBytes, path, f)
 }
 
-// look reads a file that an output may replace: one that is to be brought up to date, or that is
-// only looked at to see what it is.
-func (all *files) look(path string) ([]byte, error) {
+// readUnprotected reads a file without protecting it from being overwritten. It is for files that
+// will be updated, or that are read only to detect their type.
+func (m *fileManager) readUnprotected(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // it was only read
-	return upTo(maxSource, path, f)
+	defer func() { _ = f.Close() }() // read-only, so a close error is harmless
+	return readAtMost(maxInputBytes, path, f)
 }
 
-// Sizes that are read, in bytes.
+// Size limits for input files, in bytes.
 const (
-	maxSource = 16 << 20 // of all but results: the rest would only cost memory
-	anySize   = 1 << 62
+	maxInputBytes = 16 << 20 // for all inputs except results; bounds memory use
+	noSizeLimit   = 1 << 62
 )
 
-// upTo reads everything, or says that there is too much.
-func upTo(most int64, name string, from io.Reader) ([]byte, error) {
-	text, err := io.ReadAll(io.LimitReader(from, most+1))
-	if err == nil && int64(len(text)) > most {
-		return nil, tooLarge(name+" has more", most)
+// readAtMost reads all of r, and returns an error if it holds more than maxBytes bytes.
+func readAtMost(maxBytes int64, name string, r io.Reader) ([]byte, error) {
+	text, err := io.ReadAll(io.LimitReader(r, maxBytes+1))
+	if err == nil && int64(len(text)) > maxBytes {
+		return nil, fileTooLargeError(name+" has more", maxBytes)
 	}
 	return text, err
 }
 
-func tooLarge(has string, most int64) error {
-	return &codedError{exitInvalid, fmt.Errorf("%s, and such a file may have at most %d MiB", has, most>>20)}
+func fileTooLargeError(prefix string, maxBytes int64) error {
+	return &exitError{exitInvalid, fmt.Errorf("%s, and such a file may have at most %d MiB", prefix, maxBytes>>20)}
 }
 
-// hurry lets the files that are still to come not wait for the disk.
-func (all *files) hurry() {
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	all.hasty = true
+// disableSync makes later commits skip fsync, so that the program can exit quickly.
+func (m *fileManager) disableSync() {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.skipSync = true
 }
 
-// waits reports whether there is time to wait for the disk.
-func (all *files) waits() bool {
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	return !all.hasty
+// shouldSync reports whether a commit should wait for fsync.
+func (m *fileManager) shouldSync() bool {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	return !m.skipSync
 }
 
-// partial says whether what is written from now on is a part of what was asked for. That never takes
-// the place of a file that has something in it, but stands beside it.
-func (all *files) partial(is bool) {
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	all.unfinished = is
+// setPartial sets whether files committed from now on hold an incomplete result. Such a file never
+// replaces a non-empty file; it is saved next to it under a ".partial" name.
+func (m *fileManager) setPartial(partial bool) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.isPartial = partial
 }
 
-// A file is one that is being written.
-type file struct {
-	all     *files
-	name    string // as messages call it
-	target  string // where it shall stand
-	written *os.File
-	direct  bool // it is written in place: a device, a pipe, or what others write to as well
-	shared  bool // it stays open: a stream of the program
+// An outputFile is a file that is being written and has not been committed yet.
+type outputFile struct {
+	manager     *fileManager
+	name        string // the name shown in messages
+	target      string // the final path, with symlinks resolved
+	handle      *os.File
+	inPlace     bool // no temporary file: a device, a pipe or an append-only file
+	isStdStream bool // stdout or stderr, which must stay open
 }
 
-// create begins a file that shall stand at path, or says why it cannot: nobody wants to hear that
-// after a long run. It is nil where none is asked for, and for stdout.
-func (all *files) create(path string) (*file, error) {
+// create opens an output file for path. Call it before a long simulation, so that an unwritable
+// path is reported early. It returns nil if path is empty or "-" (stdout).
+func (m *fileManager) create(path string) (*outputFile, error) {
 	if path == "" || path == "-" {
 		return nil, nil //nolint:nilnil // there is none
 	}
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	if all.closed {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	if m.closed {
 		return nil, errInterrupted
 	}
-	f, err := all.begin(path)
+	f, err := m.openOutput(path)
 	if err != nil {
 		return nil, err
 	}
-	f.all, f.name = all, path
-	if all.pending == nil {
-		all.pending = map[*file]bool{}
+	f.manager, f.name = m, path
+	if m.pending == nil {
+		m.pending = map[*outputFile]bool{}
 	}
-	all.pending[f] = true
+	m.pending[f] = true
 	return f, nil
 }
 
-// mayReplace refuses what the command has read or written.
-func (all *files) mayReplace(name, target string) error {
+// checkReplaceable returns a usage error if target is a file that this command has read or written.
+func (m *fileManager) checkReplaceable(name, target string) error {
 	info, err := os.Stat(target)
-	for _, t := range all.taken {
+	for _, t := range m.protected {
 		if err == nil && os.SameFile(t.info, info) {
-			return usage(fmt.Errorf("%s %s", name, t.why))
+			return usageError(fmt.Errorf("%s %s", name, t.reason))
 		}
 	}
 	return nil
 }
 
-// begin opens what is written to until path can be replaced: a file of another
-// name beside it, or what stands at path if that is no file of its own.
-func (all *files) begin(path string) (*file, error) {
-	if path == all.extended {
+// openOutput opens a temporary file next to path, to be renamed on commit. If path is a device, a
+// pipe or the append-only file, it is opened directly.
+func (m *fileManager) openOutput(path string) (*outputFile, error) {
+	if path == m.appendOnlyPath {
 		opened, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
-		return &file{written: opened, direct: true}, cannotWrite(err)
+		return &outputFile{handle: opened, inPlace: true}, wrapWriteError(err)
 	}
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		to, err := os.Readlink(path)
 		switch {
-		case err != nil: // it is no link
-			return all.beginBeside(path, path)
+		case err != nil: // path is not a symlink
+			return m.createTemp(path, path)
 		case filepath.IsAbs(to):
-			return all.begin(to)
+			return m.openOutput(to)
 		}
-		return all.begin(filepath.Join(filepath.Dir(path), to))
+		return m.openOutput(filepath.Join(filepath.Dir(path), to))
 	}
 	if err != nil {
-		return nil, cannotWrite(err)
+		return nil, wrapWriteError(err)
 	}
 	if info.IsDir() {
-		return nil, cannotWrite(fmt.Errorf("%s is a directory", path))
+		return nil, wrapWriteError(fmt.Errorf("%s is a directory", path))
 	}
-	if strings.HasPrefix(path, "/dev/") { // as /dev/stdout, which may lead to a file
-		for _, stream := range all.streams {
+	if strings.HasPrefix(path, "/dev/") { // such as /dev/stdout, which may point to a regular file
+		for _, stream := range m.streams {
 			if to, err := stream.Stat(); err == nil && os.SameFile(to, info) {
-				return &file{written: stream, direct: true, shared: true}, nil
+				return &outputFile{handle: stream, inPlace: true, isStdStream: true}, nil
 			}
 		}
 	}
-	if err := all.mayReplace(path, path); err != nil {
+	if err := m.checkReplaceable(path, path); err != nil {
 		return nil, err
 	}
-	// What may not be written to shall not be replaced either.
+	// Open the file to check its permissions: a file that is not writable must not be replaced
+	// either.
 	existing, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
-		return nil, cannotWrite(err)
+		return nil, wrapWriteError(err)
 	}
 	if !info.Mode().IsRegular() {
-		return &file{written: existing, direct: true}, nil
+		return &outputFile{handle: existing, inPlace: true}, nil
 	}
-	// A link stays one: what it points to is replaced.
+	// Preserve a symlink by replacing the file that it points to.
 	target, err := filepath.EvalSymlinks(path)
 	if err = errors.Join(err, existing.Close()); err != nil {
-		return nil, cannotWrite(err)
+		return nil, wrapWriteError(err)
 	}
-	f, err := all.beginBeside(path, target)
+	f, err := m.createTemp(path, target)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.written.Chmod(info.Mode().Perm()); err != nil {
-		f.abandon()
-		return nil, cannotWrite(err)
+	if err := f.handle.Chmod(info.Mode().Perm()); err != nil {
+		f.abort()
+		return nil, wrapWriteError(err)
 	}
 	return f, nil
 }
 
-func cannotWrite(err error) error {
+func wrapWriteError(err error) error {
 	if err == nil {
 		return nil
 	}
 	return fmt.Errorf("cannot write: %w", err)
 }
 
-// beginBeside creates a file with a name that nobody has, beside target. Another output for the same
-// place, however that is spelled, has taken the first such name.
-func (all *files) beginBeside(name, target string) (*file, error) {
+// createTemp creates a temporary file with an unused name next to target. It detects two outputs
+// with the same target, however the paths are spelled, because the first output already holds the
+// temporary name.
+func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 	dir, base := filepath.Split(target)
 	for attempt := 0; ; attempt++ {
-		beside := filepath.Join(dir, fmt.Sprintf(".%s.%d-%d.tmp", base, os.Getpid(), attempt))
-		created, err := os.OpenFile(beside, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) // less the umask
+		tempPath := filepath.Join(dir, fmt.Sprintf(".%s.%d-%d.tmp", base, os.Getpid(), attempt))
+		created, err := os.OpenFile(tempPath, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) // the umask reduces the mode
 		switch path := (*fs.PathError)(nil); {
 		case err == nil:
-			return &file{target: target, written: created}, nil
-		case errors.Is(err, fs.ErrExist) && all.isBegun(beside):
-			return nil, usage(fmt.Errorf("%s %s", name, isWritten))
-		case errors.Is(err, fs.ErrExist) && attempt < 100: // left by a process that was killed
+			return &outputFile{target: target, handle: created}, nil
+		case errors.Is(err, fs.ErrExist) && m.isPending(tempPath):
+			return nil, usageError(fmt.Errorf("%s %s", name, reasonOutput))
+		case errors.Is(err, fs.ErrExist) && attempt < 100: // left behind by a killed process
 		case errors.As(err, &path):
-			return nil, cannotWrite(&fs.PathError{Op: "create", Path: target, Err: path.Err}) // not the odd name
+			return nil, wrapWriteError(&fs.PathError{Op: "create", Path: target, Err: path.Err}) // hide the temporary name
 		default:
-			return nil, cannotWrite(err)
+			return nil, wrapWriteError(err)
 		}
 	}
 }
 
-// isBegun reports whether an output is being written to path.
-func (all *files) isBegun(path string) bool {
+// isPending reports whether an uncommitted output is being written to path.
+func (m *fileManager) isPending(path string) bool {
 	info, err := os.Stat(path)
 	if err != nil {
 		return false
 	}
-	for f := range all.pending {
-		if own, err := f.written.Stat(); err == nil && os.SameFile(own, info) {
+	for f := range m.pending {
+		if pendingInfo, err := f.handle.Stat(); err == nil && os.SameFile(pendingInfo, info) {
 			return true
 		}
 	}
 	return false
 }
 
-// commit writes content and puts the file in its place.
-func (f *file) commit(content []byte) error {
-	return f.commitBy(func(to io.Writer) error {
-		_, err := to.Write(content)
+// commit writes content and moves the file to its final path.
+func (f *outputFile) commit(content []byte) error {
+	return f.commitWith(func(w io.Writer) error {
+		_, err := w.Write(content)
 		return err
 	})
 }
 
-// commitBy lets content write and puts the file in its place. A file that is nil was not asked for.
-func (f *file) commitBy(content func(to io.Writer) error) error {
+// commitWith calls write to produce the content, then moves the file to its final path. It does
+// nothing if f is nil, which means that the output was not requested.
+func (f *outputFile) commitWith(write func(w io.Writer) error) error {
 	if f == nil {
 		return nil
 	}
-	err := content(f.written)
-	if err == nil && f.all.waits() && !f.direct {
-		err = f.written.Sync()
+	err := write(f.handle)
+	if err == nil && f.manager.shouldSync() && !f.inPlace {
+		err = f.handle.Sync()
 	}
-	f.all.mutex.Lock()
-	defer f.all.mutex.Unlock()
-	if f.all.closed {
+	f.manager.mutex.Lock()
+	defer f.manager.mutex.Unlock()
+	if f.manager.closed {
 		return errInterrupted
 	}
-	delete(f.all.pending, f)
-	if !f.shared {
-		err = errors.Join(err, f.written.Close())
+	delete(f.manager.pending, f)
+	if !f.isStdStream {
+		err = errors.Join(err, f.handle.Close())
 	}
-	if err == nil && !f.direct {
-		err = f.stand()
+	if err == nil && !f.inPlace {
+		err = f.moveIntoPlace()
 	}
 	if err == nil {
 		return nil
 	}
-	f.abandon()
+	f.abort()
 	if exitCode(err) == exitUsage {
 		return err
 	}
 	return fmt.Errorf("cannot write %s: %w", f.name, err)
 }
 
-// stand puts a file that is whole in its place, or beside what stands there if it is a part.
-func (f *file) stand() error {
-	earlier := f.name
-	if info, err := os.Stat(f.target); err == nil && info.Size() > 0 && f.all.unfinished {
+// moveIntoPlace renames the temporary file to its target. A partial result gets a ".partial" name
+// instead if the target is a non-empty file.
+func (f *outputFile) moveIntoPlace() error {
+	originalName := f.name
+	if info, err := os.Stat(f.target); err == nil && info.Size() > 0 && f.manager.isPartial {
 		f.name, f.target = partialName(f.name), partialName(f.target)
 	}
-	if err := f.all.mayReplace(f.name, f.target); err != nil { // read since it was begun
+	if err := f.manager.checkReplaceable(f.name, f.target); err != nil { // the target may have been read after create
 		return err
 	}
-	err := os.Rename(f.written.Name(), f.target)
-	if errors.Is(err, syscall.EBUSY) { // a single file that a container was given cannot be replaced
-		err = f.overwrite()
+	err := os.Rename(f.handle.Name(), f.target)
+	if errors.Is(err, syscall.EBUSY) { // a file bind-mounted into a container cannot be replaced
+		err = f.overwriteTarget()
 	}
 	if err != nil {
 		return err
 	}
 	if info, err := os.Stat(f.target); err == nil {
-		f.all.taken = append(f.all.taken, takenFile{info, isWritten})
+		f.manager.protected = append(f.manager.protected, protectedFile{info, reasonOutput})
 	}
-	if f.name != earlier {
-		f.all.say("%s stays as it was; what is done so far is in %s", earlier, f.name)
+	if f.name != originalName {
+		f.manager.logf("%s stays as it was; what is done so far is in %s", originalName, f.name)
 	}
 	return nil
 }
 
-// overwrite writes what stands beside the target into it.
-func (f *file) overwrite() error {
-	text, err := os.ReadFile(f.written.Name())
+// overwriteTarget copies the temporary file into the target and removes the temporary file. It is
+// the fallback when the target cannot be replaced by a rename.
+func (f *outputFile) overwriteTarget() error {
+	text, err := os.ReadFile(f.handle.Name())
 	if err == nil {
 		err = os.WriteFile(f.target, text, 0o666)
 	}
-	return errors.Join(err, os.Remove(f.written.Name()))
+	return errors.Join(err, os.Remove(f.handle.Name()))
 }
 
-// partialName is where a part stands beside the whole, as in result.partial.json.
+// partialName returns the path for an incomplete version of path, such as result.partial.json for
+// result.json.
 func partialName(path string) string {
-	end := filepath.Ext(path)
-	return strings.TrimSuffix(path, end) + ".partial" + end
+	ext := filepath.Ext(path)
+	return strings.TrimSuffix(path, ext) + ".partial" + ext
 }
 
-// abandon takes away what has been written so far; what cannot be closed or
-// removed has been so already.
-func (f *file) abandon() {
-	if f.shared {
+// abort closes the file and removes its temporary data. Errors are ignored, because they mean that
+// the file is already closed or removed.
+func (f *outputFile) abort() {
+	if f.isStdStream {
 		return
 	}
-	_ = f.written.Close()
-	if !f.direct {
-		_ = os.Remove(f.written.Name())
+	_ = f.handle.Close()
+	if !f.inPlace {
+		_ = os.Remove(f.handle.Name())
 	}
 }
 
-// discard takes away every file that was begun and not committed, and lets no
-// other one begin.
-func (all *files) discard() {
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	all.closed = true
-	for f := range all.pending {
-		f.abandon()
+// abortAll removes every uncommitted file and prevents new files from being created.
+func (m *fileManager) abortAll() {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.closed = true
+	for f := range m.pending {
+		f.abort()
 	}
-	all.pending = nil
+	m.pending = nil
 }
 
-// lockPatience is how long one that holds a lock may take: it reads and writes one small file.
-const lockPatience = 10 * time.Second
+// staleLockTimeout is the age at which a lock file is considered abandoned. The holder of a lock
+// only reads and writes one small file.
+const staleLockTimeout = 10 * time.Second
 
-// alone carries out work while no other kafkasim does the same for this file: what the work reads there
-// is still so when it writes.
-func (f *file) alone(work func() error) error {
+// withLock calls work while holding a lock file for f, so that a read-modify-write of the file
+// cannot race with another kafkasim process.
+func (f *outputFile) withLock(work func() error) error {
 	dir, base := filepath.Split(f.target)
 	name := filepath.Join(dir, "."+base+".lock")
-	var held time.Time // by whoever has the lock
+	var lockedAt time.Time // modification time of the other process's lock file
 	for since := time.Now(); ; time.Sleep(10 * time.Millisecond) {
 		lock, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err == nil {
-			return f.all.during(&file{all: f.all, target: name, written: lock}, work)
+			return f.manager.holdLockFile(&outputFile{manager: f.manager, target: name, handle: lock}, work)
 		}
-		info, gone := os.Stat(name)
+		info, statErr := os.Stat(name)
 		switch {
-		case gone == nil && !info.ModTime().Equal(held):
-			held, since = info.ModTime(), time.Now()
-		case time.Since(since) < lockPatience:
-		case gone == nil: // whoever had it was killed
+		case statErr == nil && !info.ModTime().Equal(lockedAt):
+			lockedAt, since = info.ModTime(), time.Now()
+		case time.Since(since) < staleLockTimeout:
+		case statErr == nil: // the lock is stale: its holder was killed
 			_ = os.Remove(name)
 		default:
-			return cannotWrite(err)
+			return wrapWriteError(err)
 		}
 	}
 }
 
-// during carries out work while a file exists, which goes whatever becomes of the program.
-func (all *files) during(f *file, work func() error) error {
-	all.mutex.Lock()
-	if all.closed {
-		f.abandon()
-		all.mutex.Unlock()
+// holdLockFile calls work and then removes the lock file f. The file is registered as pending, so
+// it is also removed if the program is interrupted.
+func (m *fileManager) holdLockFile(f *outputFile, work func() error) error {
+	m.mutex.Lock()
+	if m.closed {
+		f.abort()
+		m.mutex.Unlock()
 		return errInterrupted
 	}
-	all.pending[f] = true
-	all.mutex.Unlock()
+	m.pending[f] = true
+	m.mutex.Unlock()
 	defer func() {
-		all.mutex.Lock()
-		defer all.mutex.Unlock()
-		delete(all.pending, f)
-		f.abandon()
+		m.mutex.Lock()
+		defer m.mutex.Unlock()
+		delete(m.pending, f)
+		f.abort()
 	}()
 	return work()
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// names lists a folder.
-func names(t *testing.T, dir string) []string {
+// listDir returns the names of the entries in dir.
+func listDir(t *testing.T, dir string) []string {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -27,7 +27,7 @@ func names(t *testing.T, dir string) []string {
 	return all
 }
 
-func content(t *testing.T, path string) string {
+func mustReadFile(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -36,25 +36,25 @@ func content(t *testing.T, path string) string {
 	return string(text)
 }
 
-func TestFileStandsOnlyOnceWhole(t *testing.T) {
+func TestOutputFileIsReplacedAtomically(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "result.json")
 	if err := os.WriteFile(path, []byte("old"), 0o640); err != nil {
 		t.Fatal(err)
 	}
-	var all files
-	f, err := all.create(path)
+	var manager fileManager
+	f, err := manager.create(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := content(t, path); got != "old" {
+	if got := mustReadFile(t, path); got != "old" {
 		t.Errorf("before the commit the file holds %q, want what it held", got)
 	}
 	if err := f.commit([]byte("new")); err != nil {
 		t.Fatal(err)
 	}
-	if got := content(t, path); got != "new" {
+	if got := mustReadFile(t, path); got != "new" {
 		t.Errorf("after the commit the file holds %q", got)
 	}
 	info, err := os.Stat(path)
@@ -64,46 +64,47 @@ func TestFileStandsOnlyOnceWhole(t *testing.T) {
 	if info.Mode().Perm() != 0o640 {
 		t.Errorf("mode %v, want the old file's 0640", info.Mode())
 	}
-	if got := names(t, dir); len(got) != 1 {
+	if got := listDir(t, dir); len(got) != 1 {
 		t.Errorf("the folder holds %v, want the result alone", got)
 	}
 }
 
-func TestDiscardLeavesNothing(t *testing.T) {
+func TestAbortAllRemovesUncommittedFiles(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	var all files
-	f, err := all.create(filepath.Join(dir, "result.json"))
+	var manager fileManager
+	f, err := manager.create(filepath.Join(dir, "result.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(names(t, dir)) != 1 {
+	if len(listDir(t, dir)) != 1 {
 		t.Fatal("nothing was begun: an unwritable folder would show too late")
 	}
-	all.discard()
-	if got := names(t, dir); len(got) != 0 {
+	manager.abortAll()
+	if got := listDir(t, dir); len(got) != 0 {
 		t.Errorf("the folder holds %v after an interrupt", got)
 	}
 	if err := f.commit([]byte("new")); !errors.Is(err, errInterrupted) {
 		t.Errorf("commit after an interrupt: %v", err)
 	}
-	if _, err := all.create(filepath.Join(dir, "other.json")); !errors.Is(err, errInterrupted) {
+	if _, err := manager.create(filepath.Join(dir, "other.json")); !errors.Is(err, errInterrupted) {
 		t.Errorf("create after an interrupt: %v", err)
 	}
-	if got := names(t, dir); len(got) != 0 {
+	if got := listDir(t, dir); len(got) != 0 {
 		t.Errorf("the folder holds %v in the end", got)
 	}
 }
 
-// TestLinkStaysALink, also one to a file that is still to come.
-func TestLinkStaysALink(t *testing.T) {
+// TestOutputPreservesSymlink checks that writing through a symlink keeps the link, even if its
+// target does not exist yet.
+func TestOutputPreservesSymlink(t *testing.T) {
 	t.Parallel()
 	for _, old := range []string{"old", ""} {
-		testLink(t, old)
+		checkSymlinkPreserved(t, old)
 	}
 }
 
-func testLink(t *testing.T, old string) {
+func checkSymlinkPreserved(t *testing.T, old string) {
 	t.Helper()
 	dir := t.TempDir()
 	target, link := filepath.Join(dir, "target.json"), filepath.Join(dir, "link.json")
@@ -115,15 +116,15 @@ func testLink(t *testing.T, old string) {
 	if err := os.Symlink("target.json", link); err != nil {
 		t.Skip("no symbolic links here")
 	}
-	var all files
-	f, err := all.create(link)
+	var manager fileManager
+	f, err := manager.create(link)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := f.commit([]byte("new")); err != nil {
 		t.Fatal(err)
 	}
-	if got := content(t, target); got != "new" {
+	if got := mustReadFile(t, target); got != "new" {
 		t.Errorf("the target holds %q", got)
 	}
 	if info, err := os.Lstat(link); err != nil || info.Mode()&os.ModeSymlink == 0 {
@@ -131,13 +132,13 @@ func testLink(t *testing.T, old string) {
 	}
 }
 
-func TestFullDiskIsAnErrorAndReplacesNoDevice(t *testing.T) {
+func TestFullDiskFailsWithoutReplacingDevice(t *testing.T) {
 	t.Parallel()
 	if _, err := os.Stat("/dev/full"); err != nil {
 		t.Skip("no /dev/full here")
 	}
-	var all files
-	f, err := all.create("/dev/full")
+	var manager fileManager
+	f, err := manager.create("/dev/full")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -149,59 +150,60 @@ func TestFullDiskIsAnErrorAndReplacesNoDevice(t *testing.T) {
 	}
 }
 
-// TestWhatIsReadIsNeverReplaced, whichever comes first: the file that is read, or the one to write.
-func TestWhatIsReadIsNeverReplaced(t *testing.T) {
+// TestInputFileIsNeverOverwritten checks that an input is protected whether it is read before or
+// after the output is created.
+func TestInputFileIsNeverOverwritten(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "mine.yaml")
 	if err := os.WriteFile(path, []byte("mine"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	var all files
-	f, err := all.create(path)
+	var manager fileManager
+	f, err := manager.create(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := all.read(path, maxSource); err != nil {
+	if _, err := manager.read(path, maxInputBytes); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.commit([]byte("page")); exitCode(err) != exitUsage {
 		t.Errorf("writing over what was read ends with %v", err)
 	}
-	if _, err := all.create(path); exitCode(err) != exitUsage {
+	if _, err := manager.create(path); exitCode(err) != exitUsage {
 		t.Errorf("beginning to do so ends with %v", err)
 	}
-	if got := content(t, path); got != "mine" {
+	if got := mustReadFile(t, path); got != "mine" {
 		t.Errorf("the file holds %q", got)
 	}
-	if got := names(t, filepath.Dir(path)); len(got) != 1 {
+	if got := listDir(t, filepath.Dir(path)); len(got) != 1 {
 		t.Errorf("the folder holds %v", got)
 	}
 }
 
-func TestUnwritableIsSaidAtOnce(t *testing.T) {
+func TestUnwritablePathFailsOnCreate(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	var all files
+	var manager fileManager
 	for _, path := range []string{dir, filepath.Join(dir, "missing", "result.json")} {
-		if _, err := all.create(path); err == nil {
+		if _, err := manager.create(path); err == nil {
 			t.Errorf("create(%s) found nothing wrong", path)
 		}
 	}
-	if got := names(t, dir); len(got) != 0 {
+	if got := listDir(t, dir); len(got) != 0 {
 		t.Errorf("the folder holds %v", got)
 	}
 }
 
-// TestAResultWithAMarkIsRead: editors and shells of Windows begin a file with one, or write UTF-16.
-func TestAResultWithAMarkIsRead(t *testing.T) {
+// Windows editors and shells start files with a byte order mark, or write UTF-16.
+func TestResultWithByteOrderMarkIsRead(t *testing.T) {
 	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		return partial(spec, 2), nil
+		return emptyPartialResult(spec, 2), nil
 	}, "run", "leader-crash-acks-1", "--json", "-", "--quiet")
 	path := filepath.Join(t.TempDir(), "result.json")
 	if err := os.WriteFile(path, []byte("\ufeff"+got.stdout), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, "report", path); got.code != exitDone || !strings.Contains(got.stdout, "leader-crash-acks-1") {
+	if got := execute(nil, "report", path); got.code != exitOK || !strings.Contains(got.stdout, "leader-crash-acks-1") {
 		t.Errorf("exit code %d: %s%s", got.code, got.stdout, got.stderr)
 	}
 }

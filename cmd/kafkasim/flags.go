@@ -10,15 +10,15 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// howFlags are --plane and --quiet, of each subcommand that simulates.
-func howFlags(cmd *cobra.Command, plane *string, quiet *bool) {
-	cmd.Flags().StringVar(plane, "plane", "auto", "which model simulates it: `auto|batch|flow|years`; batch simulates every request, flow a day by its rates, years add up what fails at random, and auto chooses by the scenario's length")
+// addSimulationFlags registers --plane and --quiet, which every subcommand that simulates has.
+func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
+	cmd.Flags().StringVar(model, "plane", "auto", "which model simulates it: `auto|batch|flow|years`; batch simulates every request, flow a day by its rates, years add up what fails at random, and auto chooses by the scenario's length")
 	cmd.Flags().BoolVar(quiet, "quiet", false, "print the result and errors, and no progress")
 }
 
-// flagName is what a flag is called: people read runs where scripts may have the word of
-// statistics, replications.
-func flagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+// normalizeFlagName maps --replications and --replication to --runs and --run. The help shows the
+// short names, but scripts may use the statistical terms.
+func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	switch name {
 	case "replications":
 		name = "runs"
@@ -28,26 +28,26 @@ func flagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	return pflag.NormalizedName(name)
 }
 
-// fullFlag is --full, of each subcommand that prints a result.
-func (s *session) fullFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&s.full, "full", false, "print all tables below what happened and the verdicts")
+// addFullFlag registers --full, which every subcommand that prints a result has.
+func (s *session) addFullFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&s.printAllTables, "full", false, "print all tables below what happened and the verdicts")
 }
 
-// terminalOptions say how a result is printed.
+// terminalOptions returns the width, color and verbosity for printing a result.
 func (s *session) terminalOptions() render.TerminalOptions {
-	return render.TerminalOptions{Width: s.width(), Colour: s.coloured(), Full: s.full, More: "All numbers: --full."}
+	return render.TerminalOptions{Width: s.outputWidth(), Colour: s.shouldUseColour(), Full: s.printAllTables, Footer: "All numbers: --full."}
 }
 
-// flagError says of a flag with an impossible value what would be possible. The
-// flags' own words end in those of the function that parsed it.
-func flagError(cmd *cobra.Command, err error) error {
+// rewriteFlagError replaces pflag's message for an invalid flag value with one that describes the
+// valid values. The original message ends with the raw error of the parsing function.
+func rewriteFlagError(cmd *cobra.Command, err error) error {
 	parts := regexp.MustCompile(`(?s)^invalid argument "(.*)" for "(?:-., )?--([a-z-]+)" flag: `).FindStringSubmatch(err.Error())
 	if parts == nil {
-		return usage(err)
+		return usageError(err)
 	}
 	flag := cmd.Flags().Lookup(parts[2])
 	if flag == nil {
-		return usage(err)
+		return usageError(err)
 	}
 	switch flag.Value.Type() {
 	case "uint64":
@@ -57,5 +57,5 @@ func flagError(cmd *cobra.Command, err error) error {
 	case "bool":
 		err = fmt.Errorf("--%s %s: write true or false, or the flag alone", flag.Name, parts[1])
 	}
-	return usage(err)
+	return usageError(err)
 }

@@ -28,27 +28,29 @@ import (
 
 const scenarioFile = "generated.yaml"
 
-// TestGeneratedPairs takes each pair of features and faults through each model, with run, compare,
-// check and plan --cluster. make test runs the first rows of each covering array, and make long all.
-// To repeat one row: KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v.
+// TestGeneratedPairs runs every pair of features and faults through each model, with run, compare,
+// check and plan --cluster. `make test` runs the first rows of each covering array, and `make long`
+// runs all of them. To repeat one row:
+//
+//	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
 func TestGeneratedPairs(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	for name, sample := range map[string]int{"batch": 6, "flow": 4, "years": 1, "plan": 6} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			search, row := newSearch(t, name), 0
-			for s := range search.catalog.Pairwise(search.target) {
+			tester, row := newScenarioTester(t, name), 0
+			for s := range tester.catalog.Pairwise(tester.target) {
 				if s.Rejection != nil {
-					search.checkRejected(t, s)
+					tester.checkRejected(t, s)
 					continue
 				}
-				commands := search.commands(row)
+				commands := tester.commands(row)
 				if name == "years" && row%8 != 0 { // compare repeats the simulation of run, which takes 9 s per row
 					commands = commands[:2]
 				}
-				t.Run(fmt.Sprint(row), func(t *testing.T) { search.checkAnswered(t, s, commands) })
-				if row++; row == sample && !effort.Choose(false, false, true) {
+				t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
+				if row++; row == sample && !effort.ByTestMode(false, false, true) {
 					break
 				}
 			}
@@ -58,55 +60,56 @@ func TestGeneratedPairs(t *testing.T) {
 
 // TestGeneratedScenarios runs scenarios with a few random features each.
 func TestGeneratedScenarios(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
-	for model, count := range map[string]int{"batch": effort.Choose(0, 20, 1500), "flow": effort.Choose(0, 6, 200)} {
-		search := newSearch(t, model)
+	for model, count := range map[string]int{"batch": effort.ByTestMode(0, 20, 1500), "flow": effort.ByTestMode(0, 6, 200)} {
+		tester := newScenarioTester(t, model)
 		for seed := range count {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
-				search.checkAnswered(t, search.catalog.Random(search.target, uint64(seed)), search.commands(seed)[:1])
+				tester.checkAccepted(t, tester.catalog.Random(tester.target, uint64(seed)), tester.commands(seed)[:1])
 			})
 		}
 	}
 }
 
-// A search tries generated scenarios with one model, or with plan --cluster. Each has scenarios of
-// its own, so that a feature that it rejects does not hide the other features of a scenario.
-type search struct {
-	name    string // a value of --plane, or "plan"
-	catalog *generate.Catalog
-	target  generate.Target
-	shrunk  sync.Map // by error message: each kind of failure is shrunk once
+// A scenarioTester runs generated scenarios with one model, or with plan --cluster. Each tester
+// generates its own scenarios, so that a feature that it rejects does not hide the other features
+// of a scenario.
+type scenarioTester struct {
+	name         string // a value of --plane, or "plan"
+	catalog      *generate.Catalog
+	target       generate.Target
+	shrunkErrors sync.Map // keyed by error message, so that each failure is shrunk once
 }
 
-func newSearch(t *testing.T, name string) *search {
+func newScenarioTester(t *testing.T, name string) *scenarioTester {
 	t.Helper()
 	catalog, err := generate.NewCatalog()
 	if err != nil {
 		t.Fatal(err)
 	}
 	target := generate.Target{Model: name, Accepts: func(spec *scenario.Spec) error {
-		_, err := models.ChoosePlane(spec, name)
+		_, err := models.ChooseModel(spec, name)
 		return cmp.Or(err, alerts.CheckSupported(spec, name))
 	}}
 	if name == "plan" {
 		target = generate.Target{Model: "batch", Accepts: func(spec *scenario.Spec) error {
-			if problems := spec.Unrunnable(); len(problems) > 0 {
+			if problems := spec.BlockingProblems(); len(problems) > 0 {
 				return errors.New(problems[0].Message)
 			}
 			var err error
 			if len(spec.Producers) > 0 { // without producers, plan assumes a load
-				err = new(plan.Demand).FillFrom(spec)
+				err = new(plan.Demand).SetLoadFromScenario(spec)
 			}
 			return cmp.Or(err, checkSameHardware(&spec.Clusters[0]))
 		}}
 	}
-	return &search{name: name, catalog: catalog, target: target}
+	return &scenarioTester{name: name, catalog: catalog, target: target}
 }
 
-// commands returns the commands to try a scenario with. Pages take longer to draw than most
-// scenarios take to simulate, so only every eighth scenario gets them.
-func (s *search) commands(row int) [][]string {
+// commands returns the command lines to run on a scenario. HTML reports take longer to render than
+// most scenarios take to simulate, so only every eighth scenario gets one.
+func (s *scenarioTester) commands(row int) [][]string {
 	outputs := []string{"--quiet", "--json", "out.json"}
 	if row%8 == 0 {
 		outputs = append(outputs, "--report", "out.html")
@@ -121,8 +124,8 @@ func (s *search) commands(row int) [][]string {
 	}
 }
 
-// checkRejected: each command rejects a scenario that it cannot answer, and names the reason.
-func (s *search) checkRejected(t *testing.T, scenario generate.Scenario) {
+// checkRejected checks that each command rejects an unsupported scenario and names the reason.
+func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario) {
 	t.Helper()
 	dir := writeScenario(t, s.catalog.Files, scenario.Text)
 	reason := regexp.MustCompile(`^(generated.yaml[:\d]*|scenario generated:) `).ReplaceAllString(scenario.Rejection.Error(), "")
@@ -140,23 +143,24 @@ func (s *search) checkRejected(t *testing.T, scenario generate.Scenario) {
 	}
 }
 
-// checkAnswered: each command answers a scenario that the target accepts. make long shrinks a failure.
-func (s *search) checkAnswered(t *testing.T, scenario generate.Scenario, commands [][]string) {
+// checkAccepted checks that each command produces a result for a supported scenario. Under `make
+// long`, a failing scenario is shrunk to a minimal example.
+func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario, commands [][]string) {
 	t.Helper()
 	t.Parallel()
 	t.Log(scenario.Text)
 	for _, args := range commands {
-		output, err := tryCommand(t, s.catalog.Files, scenario.Text, args...)
+		output, err := runInSubprocess(t, s.catalog.Files, scenario.Text, args...)
 		if err == nil {
 			continue
 		}
 		text := ""
-		if _, seen := s.shrunk.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errLimit) && effort.Choose(false, false, true) {
+		if _, seen := s.shrunkErrors.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errResourceLimit) && effort.ByTestMode(false, false, true) {
 			text = "Shrunk:\n" + shrink.YAML(scenario.Text, func(smaller string) bool {
 				if s.catalog.Check(s.target, smaller) != nil {
 					return false
 				}
-				_, again := tryCommand(t, s.catalog.Files, smaller, args...)
+				_, again := runInSubprocess(t, s.catalog.Files, smaller, args...)
 				return again != nil && again.Error() == err.Error()
 			})
 		}
@@ -177,9 +181,10 @@ func writeScenario(t *testing.T, files []scenario.File, text string) (dir string
 
 const statusFile = "status.txt"
 
-// measuredMain is main, and leaves the process's peak memory in statusFile. The peak that a parent
-// gets from wait4 is of no use here, because it starts at the size of the parent.
-func measuredMain() {
+// mainWithPeakMemory runs the program like main, and then saves the process's peak memory in
+// statusFile. The peak that a parent gets from wait4 is of no use here, because it starts at the
+// size of the parent.
+func mainWithPeakMemory() {
 	code := run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	if status, err := os.ReadFile("/proc/self/status"); err == nil {
 		if err := os.WriteFile(statusFile, status, 0o600); err != nil {
@@ -190,15 +195,16 @@ func measuredMain() {
 }
 
 var (
-	errLimit    = errors.New("over the limit of 1 GB and 2 minutes of CPU time")
-	errRejected = errors.New("the scenario is rejected")
+	errResourceLimit = errors.New("over the limit of 1 GB and 2 minutes of CPU time")
+	errRejected      = errors.New("the scenario is rejected")
 )
 
-// tryCommand runs a command on a scenario in a process of its own. It returns an error unless the
-// command gives an answer, within the limits and without a misprinted number.
-func tryCommand(t *testing.T, files []scenario.File, text string, args ...string) (output string, err error) {
+// runInSubprocess runs a kafkasim command on a scenario in a separate process. It returns an error
+// unless the command produces a result within the resource limits and without a badly formatted
+// number.
+func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...string) (output string, err error) {
 	t.Helper()
-	// The limit on address space ends a runaway process before the machine has no memory left.
+	// The limit on address space stops a runaway process before the machine runs out of memory.
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
 	cmd.Env = append(os.Environ(), "GOGC=100") // Go's default; the Makefile raises it for the tests themselves
@@ -209,18 +215,19 @@ func tryCommand(t *testing.T, files []scenario.File, text string, args ...string
 	var peak int64
 	if _, rest, found := strings.Cut(string(status), "VmHWM:"); found {
 		peak, _ = strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
-		peak <<= 10 // from KiB
+		peak <<= 10 // convert KiB to bytes
 	}
 	t.Logf("%s: exit code %d, %.2f s, %d MB", args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
-	// Nine equal digits are a rounding error, except in a durability such as 99.99999999989 %.
+	// Nine repeated digits indicate a rounding error, except in a durability such as 99.99999999989
+	// %.
 	misprint := regexp.MustCompile(`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\b(\d|[0-8]\d|9[0-8]|\d{3,})\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`)
 	written, readErr := os.ReadFile(filepath.Join(cmd.Dir, "out.json"))
 	switch code := state.ExitCode(); {
 	case peak > 1e9 || !state.Exited():
-		return output, errLimit
+		return output, errResourceLimit
 	case code == exitInvalid:
 		return output, errRejected
-	case code != exitDone && code != exitFailed && code != exitInconclusive:
+	case code != exitOK && code != exitFailed && code != exitInconclusive:
 		return output, fmt.Errorf("exit code %d%s", code, regexp.MustCompile(` \(\S+\.go:\d+\)`).FindString(output))
 	case misprint.MatchString(output):
 		return output, fmt.Errorf("the output contains %q", misprint.FindString(output))

@@ -6,8 +6,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// helpBeginsWith puts the commands that a newcomer needs first, and leaves the exit codes to the end.
-func helpBeginsWith(root *cobra.Command, first ...string) {
+// groupHelpCommands lists the named commands first in the help, because new users need them most.
+// It also installs the usage template, which ends with the exit codes.
+func groupHelpCommands(root *cobra.Command, first ...string) {
 	root.AddGroup(&cobra.Group{ID: "first", Title: "To begin with:"}, &cobra.Group{ID: "more", Title: "More:"})
 	for _, c := range root.Commands() {
 		c.GroupID = "more"
@@ -21,22 +22,22 @@ func helpBeginsWith(root *cobra.Command, first ...string) {
 	root.SetUsageTemplate(usageTemplate)
 }
 
-// helpColumns is how wide a terminal is at least.
+// helpColumns is the width to which help text is wrapped: that of the narrowest common terminal.
 const helpColumns = 80
 
-// fitHelp lays what commands say of themselves out for a narrow terminal.
-func fitHelp(root *cobra.Command) {
+// wrapHelp wraps the long description of every subcommand to helpColumns.
+func wrapHelp(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		paragraphs := strings.Split(c.Long, "\n\n")
 		for i, p := range paragraphs {
-			paragraphs[i] = filled(p)
+			paragraphs[i] = wrapParagraph(p)
 		}
 		c.Long = strings.Join(paragraphs, "\n\n")
 	}
 }
 
-// filled is a paragraph in lines that a narrow terminal has room for.
-func filled(paragraph string) string {
+// wrapParagraph breaks a paragraph between words into lines of at most helpColumns.
+func wrapParagraph(paragraph string) string {
 	var text strings.Builder
 	used := 0
 	for word := range strings.FieldsSeq(paragraph) {
@@ -55,8 +56,8 @@ func filled(paragraph string) string {
 	return text.String()
 }
 
-// usageTemplate is cobra's, with the examples before the commands, and without a heading for what is
-// not there.
+// usageTemplate is cobra's usage template, changed to show examples before commands and to omit the
+// headings of empty sections.
 const usageTemplate = `Usage: {{if .Runnable}}{{.UseLine}}{{end}}{{if .HasAvailableSubCommands}}{{if .HasParent}}{{.CommandPath}} COMMAND{{else}} COMMAND{{end}}{{end}}
 {{- if .HasExample}}
 

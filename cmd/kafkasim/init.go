@@ -16,7 +16,7 @@ import (
 )
 
 func (s *session) initCommand() *cobra.Command {
-	var from fromCluster
+	var from fromClusterFlags
 	var settings, properties string
 	cmd := &cobra.Command{
 		Use:   "init [FILE]",
@@ -34,29 +34,29 @@ func (s *session) initCommand() *cobra.Command {
 			"  kafkasim init --from-cluster localhost:9092 --look 10s mine.yaml\n" +
 			"  kafkasim init --from-cluster kafka1:9093 --command-config client.properties \\\n" +
 			"    --prometheus http://prometheus:9090 --past 7d mine.yaml",
-		Args: arguments(0, 1),
+		Args: argCountBetween(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 1 && args[0] == "-" { // stdout, as elsewhere
+			if len(args) == 1 && args[0] == "-" { // "-" means stdout, as in other commands
 				args = nil
 			}
 			if len(args) == 1 {
 				if args[0] == "" {
-					return usage(errors.New("the name of the file is empty"))
+					return usageError(errors.New("the name of the file is empty"))
 				}
-				if err := mustBeNew(args[0]); err != nil {
+				if err := checkNotExists(args[0]); err != nil {
 					return err
 				}
 			}
-			target := strings.Join(args, "") // one at most
+			target := strings.Join(args, "") // args has at most one element
 			text, file := scenarios.Starter(), cmp.Or(settings, properties)
 			var err error
 			switch {
-			case file != "" && (from.asked(cmd) || settings != "" && properties != ""):
-				return usage(errors.New("--from, --from-properties and --from-cluster: give one of them"))
+			case file != "" && (from.isRequested(cmd) || settings != "" && properties != ""):
+				return usageError(errors.New("--from, --from-properties and --from-cluster: give one of them"))
 			case file != "":
-				text, err = s.describeFile(file, target)
-			case from.asked(cmd):
-				text, err = s.describe(cmd.Context(), &from, target)
+				text, err = s.scenarioFromConfigFile(file, target)
+			case from.isRequested(cmd):
+				text, err = s.scenarioFromCluster(cmd.Context(), &from, target)
 			}
 			if err != nil {
 				return err
@@ -65,28 +65,28 @@ func (s *session) initCommand() *cobra.Command {
 				_, err := s.stdout.Write(text)
 				return err
 			}
-			return s.initFile(target, text)
+			return s.writeNewScenario(target, text)
 		},
 	}
-	from.flags(cmd)
+	from.addFlags(cmd)
 	cmd.Flags().StringVar(&settings, "from", "", "write one of the cluster that `FILE` is of: server.properties, or manifests of Strimzi")
 	cmd.Flags().StringVar(&properties, "from-properties", "", "the same, of a broker's settings in `FILE`")
 	return cmd
 }
 
-// mustBeNew refuses a path at which there is something.
-func mustBeNew(path string) error {
+// checkNotExists returns a usage error if anything exists at path.
+func checkNotExists(path string) error {
 	switch _, err := os.Lstat(path); {
 	case err == nil:
-		return usage(fmt.Errorf("%s exists already, and is left as it is", path))
+		return usageError(fmt.Errorf("%s exists already, and is left as it is", path))
 	case !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("cannot write: %w", err)
 	}
 	return nil
 }
 
-// initFile writes a scenario to a new file.
-func (s *session) initFile(path string, text []byte) error {
+// writeNewScenario writes a scenario to a new file and prints how to run it.
+func (s *session) writeNewScenario(path string, text []byte) error {
 	f, err := s.files.create(path)
 	if err != nil {
 		return err
@@ -94,10 +94,10 @@ func (s *session) initFile(path string, text []byte) error {
 	if err := f.commit(text); err != nil {
 		return err
 	}
-	if _, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.filesBeside(path)}); len(problems) > 0 {
-		s.say("%s is written; fill in what it marks, then `kafkasim run %s` runs it", path, result.Quoted(path))
+	if _, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)}); len(problems) > 0 {
+		s.logf("%s is written; fill in what it marks, then `kafkasim run %s` runs it", path, result.ShellQuote(path))
 		return nil
 	}
-	s.say("%s is written; `kafkasim run %s` runs it", path, result.Quoted(path))
+	s.logf("%s is written; `kafkasim run %s` runs it", path, result.ShellQuote(path))
 	return nil
 }

@@ -20,152 +20,157 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// A fromCluster says which cluster to describe, and how long to look at it.
-type fromCluster struct {
-	address string
-	config  string        // the file that says how to log in; "": a plain connection
-	look    time.Duration // between the two looks at the ends of the logs; 0: one look
-	timeout time.Duration // for all answers, beside look
+// fromClusterFlags holds the flags of `kafkasim init --from-cluster`: which live cluster to
+// describe and how to measure its traffic.
+type fromClusterFlags struct {
+	address           string
+	commandConfigPath string        // client.properties file; "" for an unauthenticated connection
+	sampleInterval    time.Duration // time between two samples of the log end offsets; 0 takes one sample
+	timeout           time.Duration // for all requests, in addition to sampleInterval
 
-	prometheus string // that has seen the cluster's past; "" for none
-	token      string // the file that has its login
-	tenant     string // sent as X-Scope-OrgID
-	labels     string // that select the cluster's series there
-	past       string // how much of it
+	prometheusURL       string // source of the cluster's metric history; "" for none
+	prometheusLoginPath string // file with a bearer token or NAME:PASSWORD
+	prometheusTenant    string // sent as X-Scope-OrgID
+	prometheusLabels    string // label matchers that select the cluster's series
+	lookback            string // how much history to query, such as "7d"
 }
 
-func (f *fromCluster) flags(cmd *cobra.Command) {
+func (f *fromClusterFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.address, "from-cluster", "", "describe the cluster that the broker at `HOST:PORT` belongs to")
-	cmd.Flags().StringVar(&f.config, "command-config", "", "log in as Kafka's own tools do with this `FILE`: TLS, SASL")
-	cmd.Flags().DurationVar(&f.look, "look", 0, "take rates from two looks at the ends of the logs, this long apart, as in 10s")
-	cmd.Flags().StringVar(&f.prometheus, "prometheus", "", "take rates, lag and members from the Prometheus at `URL`, into a table beside the scenario")
-	cmd.Flags().StringVar(&f.token, "prometheus-login", "", "log in to Prometheus with what `FILE` has: a bearer token, or NAME:PASSWORD")
-	cmd.Flags().StringVar(&f.tenant, "prometheus-tenant", "", "send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
-	cmd.Flags().StringVar(&f.labels, "prometheus-labels", "", "take only series with these `LABELS`, as in 'cluster=\"orders\"'")
-	cmd.Flags().StringVar(&f.past, "past", "", "how much of the past to ask Prometheus for: `TIME` from 1h to 14d, by default a day")
+	cmd.Flags().StringVar(&f.commandConfigPath, "command-config", "", "log in as Kafka's own tools do with this `FILE`: TLS, SASL")
+	cmd.Flags().DurationVar(&f.sampleInterval, "look", 0, "take rates from two looks at the ends of the logs, this long apart, as in 10s")
+	cmd.Flags().StringVar(&f.prometheusURL, "prometheus", "", "take rates, lag and members from the Prometheus at `URL`, into a table beside the scenario")
+	cmd.Flags().StringVar(&f.prometheusLoginPath, "prometheus-login", "", "log in to Prometheus with what `FILE` has: a bearer token, or NAME:PASSWORD")
+	cmd.Flags().StringVar(&f.prometheusTenant, "prometheus-tenant", "", "send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
+	cmd.Flags().StringVar(&f.prometheusLabels, "prometheus-labels", "", "take only series with these `LABELS`, as in 'cluster=\"orders\"'")
+	cmd.Flags().StringVar(&f.lookback, "past", "", "how much of the past to ask Prometheus for: `TIME` from 1h to 14d, by default a day")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "how long the cluster may take to answer all that it is asked")
 }
 
-// asked reports whether a cluster is to be described.
-func (f *fromCluster) asked(cmd *cobra.Command) bool {
+// isRequested reports whether --from-cluster or one of its related flags was given.
+func (f *fromClusterFlags) isRequested(cmd *cobra.Command) bool {
 	return slices.ContainsFunc([]string{
 		"from-cluster", "command-config", "look", "timeout", "prometheus", "prometheus-login", "prometheus-tenant", "prometheus-labels", "past",
 	}, cmd.Flags().Changed)
 }
 
-// check refuses what cannot be done.
-func (f *fromCluster) check() error {
+// validate returns an error if a flag is out of range or lacks a flag that it depends on.
+func (f *fromClusterFlags) validate() error {
 	if f.address == "" {
 		return errors.New("--command-config, --look, --prometheus and --timeout belong to --from-cluster HOST:PORT")
 	}
 	host, port, err := net.SplitHostPort(f.address)
-	number, notNumber := strconv.Atoi(port)
+	number, portErr := strconv.Atoi(port)
 	switch {
-	case err != nil || host == "" || notNumber != nil || number < 1 || number > 65535:
+	case err != nil || host == "" || portErr != nil || number < 1 || number > 65535:
 		return fmt.Errorf("--from-cluster %q is no address of a broker; write HOST:PORT, as in localhost:9092", f.address)
-	case f.look < 0 || f.look > 24*time.Hour:
-		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.look)
+	case f.sampleInterval < 0 || f.sampleInterval > 24*time.Hour:
+		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.sampleInterval)
 	case f.timeout <= 0:
 		return fmt.Errorf("--timeout %v is out of range; it must be more than 0s", f.timeout)
-	case f.prometheus == "" && f.token+f.tenant+f.labels+f.past != "":
+	case f.prometheusURL == "" && f.prometheusLoginPath+f.prometheusTenant+f.prometheusLabels+f.lookback != "":
 		return errors.New("--prometheus-tenant, --prometheus-login, --prometheus-labels and --past belong to --prometheus URL")
 	}
 	return nil
 }
 
-// login is what a client.properties says; without one a plain connection.
-func (s *session) login(config string) (login.Login, error) {
+// readLogin reads the TLS and SASL settings from a client.properties file. An empty path means a
+// plaintext connection without authentication.
+func (s *session) readLogin(config string) (login.Login, error) {
 	if config == "" {
 		return login.Login{}, nil
 	}
-	text, err := s.files.read(config, maxSource)
+	text, err := s.files.read(config, maxInputBytes)
 	if err != nil {
-		return login.Login{}, usage(fmt.Errorf("cannot read the login: %w", err))
+		return login.Login{}, usageError(fmt.Errorf("cannot read the login: %w", err))
 	}
-	as, err := login.Read(config, text, func(path string) ([]byte, error) { return s.files.read(path, maxSource) })
+	credentials, err := login.Read(config, text, func(path string) ([]byte, error) { return s.files.read(path, maxInputBytes) })
 	if err != nil {
-		return login.Login{}, &codedError{exitInvalid, err}
+		return login.Login{}, &exitError{exitInvalid, err}
 	}
-	return as, nil
+	return credentials, nil
 }
 
-// describe is a scenario of a cluster that runs, to stand at target; "" for stdout.
-func (s *session) describe(ctx context.Context, from *fromCluster, target string) ([]byte, error) {
-	if err := from.check(); err != nil {
-		return nil, usage(err)
+// scenarioFromCluster queries a live cluster and returns a scenario that describes it. The target
+// is the path to which the scenario will be written, or "" for stdout.
+func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFlags, target string) ([]byte, error) {
+	if err := flags.validate(); err != nil {
+		return nil, usageError(err)
 	}
-	past, err := s.past(from, target)
+	history, err := s.newHistoryQuery(flags, target)
 	if err != nil {
 		return nil, err
 	}
-	as, err := s.login(from.config)
+	credentials, err := s.readLogin(flags.commandConfigPath)
 	if err != nil {
 		return nil, err
 	}
-	limited, stop := context.WithTimeout(ctx, from.timeout+from.look)
+	limited, stop := context.WithTimeout(ctx, flags.timeout+flags.sampleInterval)
 	defer stop()
-	if from.look > 0 {
-		s.say("looking at %s for %v", from.address, from.look)
+	if flags.sampleInterval > 0 {
+		s.logf("looking at %s for %v", flags.address, flags.sampleInterval)
 	}
-	cluster, err := describe.Look(limited, from.address, as, from.look)
-	if err == nil && past != nil {
-		cluster.PastFile = filepath.Base(past.file)
-		err = cluster.Remember(limited, past.from, from.labels, past.long)
+	cluster, err := describe.Fetch(limited, flags.address, credentials, flags.sampleInterval)
+	if err == nil && history != nil {
+		cluster.HistoryFile = filepath.Base(history.csvPath)
+		err = cluster.FetchHistory(limited, history.prometheus, flags.prometheusLabels, history.lookback)
 	}
 	if ctx.Err() != nil {
-		return nil, &codedError{exitInterrupted, errors.New("interrupted before the cluster was described; nothing is written")}
+		return nil, &exitError{exitInterrupted, errors.New("interrupted before the cluster was described; nothing is written")}
 	}
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range cluster.Untold {
-		s.say("unknown: %s", text)
+	for _, text := range cluster.Unavailable {
+		s.logf("unknown: %s", text)
 	}
 	for _, text := range cluster.Warnings {
-		s.say("warning: %s", text)
+		s.logf("warning: %s", text)
 	}
 	text, err := cluster.Scenario()
-	if err != nil || past == nil {
+	if err != nil || history == nil {
 		return text, err
 	}
-	f, err := s.files.create(past.file)
+	f, err := s.files.create(history.csvPath)
 	if err != nil {
 		return nil, err
 	}
-	return text, f.commit(cluster.Measured())
+	return text, f.commit(cluster.HistoryCSV())
 }
 
-// A past is what a Prometheus shall be asked for, and the file that gets it.
-type past struct {
-	from *monitor.Prometheus
-	long time.Duration
-	file string
+// A historyQuery describes the metric history to fetch from Prometheus and the CSV file to store it
+// in.
+type historyQuery struct {
+	prometheus *monitor.Prometheus
+	lookback   time.Duration
+	csvPath    string
 }
 
-// past checks what was said of a Prometheus; nil without one.
-func (s *session) past(from *fromCluster, target string) (*past, error) {
-	if from.prometheus == "" {
+// newHistoryQuery validates the Prometheus flags and builds the query. It returns nil if
+// --prometheus was not given.
+func (s *session) newHistoryQuery(flags *fromClusterFlags, target string) (*historyQuery, error) {
+	if flags.prometheusURL == "" {
 		return nil, nil //nolint:nilnil // nobody is asked
 	}
 	if target == "" {
-		return nil, usage(errors.New("--prometheus writes a table beside the scenario; name the scenario's file"))
+		return nil, usageError(errors.New("--prometheus writes a table beside the scenario; name the scenario's file"))
 	}
-	p := &past{file: strings.TrimSuffix(target, filepath.Ext(target)) + ".measured.csv"}
-	if err := mustBeNew(p.file); err != nil {
+	p := &historyQuery{csvPath: strings.TrimSuffix(target, filepath.Ext(target)) + ".measured.csv"}
+	if err := checkNotExists(p.csvPath); err != nil {
 		return nil, err
 	}
 	var err error
-	if p.long, err = quantity.ParseDuration(cmp.Or(from.past, "1d")); err != nil || p.long < time.Hour || p.long > 14*24*time.Hour {
-		return nil, usage(fmt.Errorf("--past %q is no time from 1h to 14d", from.past))
+	if p.lookback, err = quantity.ParseDuration(cmp.Or(flags.lookback, "1d")); err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
+		return nil, usageError(fmt.Errorf("--past %q is no time from 1h to 14d", flags.lookback))
 	}
 	var token []byte
-	if from.token != "" {
-		if token, err = s.files.read(from.token, maxSource); err != nil {
-			return nil, usage(fmt.Errorf("cannot read the login: %w", err))
+	if flags.prometheusLoginPath != "" {
+		if token, err = s.files.read(flags.prometheusLoginPath, maxInputBytes); err != nil {
+			return nil, usageError(fmt.Errorf("cannot read the login: %w", err))
 		}
 	}
-	if p.from, err = monitor.At(from.prometheus, string(token), from.tenant); err != nil {
-		return nil, usage(err)
+	if p.prometheus, err = monitor.NewPrometheus(flags.prometheusURL, string(token), flags.prometheusTenant); err != nil {
+		return nil, usageError(err)
 	}
 	return p, nil
 }

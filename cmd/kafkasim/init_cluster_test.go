@@ -17,8 +17,8 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// TestInitFromCluster: a cluster that runs becomes a scenario, with marks where a rate
-// is not known, and one that runs at once after two looks.
+// TestInitFromCluster checks that init describes a live cluster as a scenario. Unknown rates are
+// marked fill-in, and --look measures them so that no marks remain.
 func TestInitFromCluster(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(2, "events"))
 	if err != nil {
@@ -29,7 +29,7 @@ func TestInitFromCluster(t *testing.T) {
 
 	path := filepath.Join(t.TempDir(), "found.yaml")
 	got := execute(nil, "init", "--from-cluster", address, path)
-	if got.code != exitDone || got.stdout != "" || !strings.Contains(got.stderr, "fill in what it marks") {
+	if got.code != exitOK || got.stdout != "" || !strings.Contains(got.stderr, "fill in what it marks") {
 		t.Fatalf("%+v", got)
 	}
 	text, err := os.ReadFile(path)
@@ -42,26 +42,26 @@ func TestInitFromCluster(t *testing.T) {
 	if got := execute(nil, "validate", path); got.code != exitInvalid || !strings.Contains(got.stdout, `rate: "fill-in" is not a rate`) {
 		t.Errorf("%+v", got)
 	}
-	if got := execute(nil, "validate", path, "--set", "producers.events.rate=100/s"); got.code != exitDone {
+	if got := execute(nil, "validate", path, "--set", "producers.events.rate=100/s"); got.code != exitOK {
 		t.Errorf("filled in it is not valid: %+v", got)
 	}
 
 	got = execute(nil, "init", "--from-cluster", address, "--look", "50ms")
-	if got.code != exitDone || !strings.Contains(got.stdout, "# Nobody wrote to events") || strings.Contains(got.stdout, "fill-in") {
+	if got.code != exitOK || !strings.Contains(got.stdout, "# Nobody wrote to events") || strings.Contains(got.stdout, "fill-in") {
 		t.Errorf("%+v", got)
 	}
 }
 
-// TestInitIsInterrupted: an interrupt while it looks leaves no file.
-func TestInitIsInterrupted(t *testing.T) {
-	effort.Slow(t)
+// TestInterruptedInitWritesNoFile interrupts init while it is sampling the log end offsets.
+func TestInterruptedInitWritesNoFile(t *testing.T) {
+	effort.SkipIfShort(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(cluster.Close)
 	path := filepath.Join(t.TempDir(), "found.yaml")
-	time.AfterFunc(500*time.Millisecond, func() { interrupt(t) })
+	time.AfterFunc(500*time.Millisecond, func() { sendInterrupt(t) })
 	got := execute(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--look", "1h", path)
 	if got.code != exitInterrupted || !strings.Contains(got.stderr, "interrupted before the cluster was described; nothing is written") {
 		t.Errorf("%+v", got)
@@ -71,8 +71,9 @@ func TestInitIsInterrupted(t *testing.T) {
 	}
 }
 
-// watching is a Prometheus, for whoever has its token, that has seen 200 records a second in the topic events.
-func watching(t *testing.T, token string) (address string) {
+// startFakePrometheus starts a server that requires the bearer token and reports 200 records per
+// second for the topic "events". It returns the server's URL.
+func startFakePrometheus(t *testing.T, token string) (address string) {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") != "Bearer "+token {
@@ -86,7 +87,7 @@ func watching(t *testing.T, token string) (address string) {
 		for at := from; at <= to; at += step {
 			value := 200
 			if from == to {
-				value = 1 // a count of series
+				value = 1 // a query for a single instant counts series
 			}
 			values = append(values, fmt.Sprintf(`[%d, "%d"]`, at, value))
 		}
@@ -118,7 +119,7 @@ func TestInitReportsPartialResponses(t *testing.T) {
 	t.Cleanup(server.Close)
 	path := filepath.Join(t.TempDir(), "mine.yaml")
 	got := execute(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", server.URL, "--prometheus-tenant", "team-a", path)
-	if got.code != exitDone || strings.Count(got.stderr, "warning: Prometheus returned a warning: a store did not answer") != 1 {
+	if got.code != exitOK || strings.Count(got.stderr, "warning: Prometheus returned a warning: a store did not answer") != 1 {
 		t.Fatalf("%+v", got)
 	}
 	if text, err := os.ReadFile(path); err != nil || !strings.Contains(string(text), "# Warning: Prometheus returned a partial response") {
@@ -126,8 +127,8 @@ func TestInitReportsPartialResponses(t *testing.T) {
 	}
 }
 
-// TestInitFromPrometheus: a cluster that is watched becomes a scenario of its last day, whose rates stand in a table
-// beside it.
+// TestInitFromPrometheus checks that init describes the last day of a monitored cluster as a
+// scenario, with the rates in a CSV file next to it.
 func TestInitFromPrometheus(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(2, "events"))
 	if err != nil {
@@ -139,25 +140,25 @@ func TestInitFromPrometheus(t *testing.T) {
 	if err := os.WriteFile(token, []byte("hunter2\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	arguments := []string{"init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", watching(t, "hunter2"), path}
-	if got := execute(nil, arguments...); got.code != exitBroken || !strings.Contains(got.stderr, "refuses the login (401); --prometheus-login names a file") {
+	args := []string{"init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", startFakePrometheus(t, "hunter2"), path}
+	if got := execute(nil, args...); got.code != exitRuntimeError || !strings.Contains(got.stderr, "refuses the login (401); --prometheus-login names a file") {
 		t.Errorf("without a token: %+v", got)
 	}
-	arguments = append(arguments, "--prometheus-login", token)
-	if got := execute(nil, arguments...); got.code != exitDone || !strings.Contains(got.stderr, "runs it") || strings.Contains(got.stderr, "hunter2") {
+	args = append(args, "--prometheus-login", token)
+	if got := execute(nil, args...); got.code != exitOK || !strings.Contains(got.stderr, "runs it") || strings.Contains(got.stderr, "hunter2") {
 		t.Fatalf("%+v", got)
 	}
 	got := execute(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
-	if got.code != exitDone || !strings.Contains(got.stdout, `"plane": "flow"`) || strings.Contains(got.stdout, "hunter2") {
+	if got.code != exitOK || !strings.Contains(got.stdout, `"plane": "flow"`) || strings.Contains(got.stdout, "hunter2") {
 		t.Errorf("%+v", got)
 	}
-	if got := execute(models.Simulate, "compare", path, "--with", measured, "--runs", "2", "--quiet"); got.code != exitDone || !strings.Contains(got.stdout, "Records in, all together: the same.") {
+	if got := execute(models.Simulate, "compare", path, "--with", measured, "--runs", "2", "--quiet"); got.code != exitOK || !strings.Contains(got.stdout, "Records in, all together: the same.") {
 		t.Errorf("%+v", got)
 	}
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, arguments...); got.code != exitUsage || !strings.Contains(got.stderr, "mine.measured.csv exists already, and is left as it is") {
+	if got := execute(nil, args...); got.code != exitUsage || !strings.Contains(got.stderr, "mine.measured.csv exists already, and is left as it is") {
 		t.Errorf("where there is a table: %+v", got)
 	}
 }

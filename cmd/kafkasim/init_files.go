@@ -12,31 +12,33 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// describeFile is a scenario of the cluster whose settings or manifests a file has. It will stand at
-// target; "" for stdout.
-func (s *session) describeFile(from, target string) ([]byte, error) {
-	source, err := s.files.read(from, maxSource)
+// scenarioFromConfigFile returns a scenario for the cluster defined by a broker properties file or
+// Strimzi manifests. The target is the path to which the scenario will be written, or "" for
+// stdout.
+func (s *session) scenarioFromConfigFile(configPath, target string) ([]byte, error) {
+	source, err := s.files.read(configPath, maxInputBytes)
 	if err != nil {
-		return nil, usage(fmt.Errorf("cannot read the settings: %w", err))
+		return nil, usageError(fmt.Errorf("cannot read the settings: %w", err))
 	}
-	name := regexp.MustCompile(`(?m)^\s*(export\s+)?([a-z]+\.[a-z.]+|listeners|KAFKA_\w+)\s*[=: ]`) // of a broker's setting
-	if !draft.IsManifest(source) && !name.Match(yamltree.Plain(source)) {
-		return nil, usage(fmt.Errorf("%s has no settings of a broker; --from takes server.properties or Strimzi's manifests", from))
+	settingPattern := regexp.MustCompile(`(?m)^\s*(export\s+)?([a-z]+\.[a-z.]+|listeners|KAFKA_\w+)\s*[=: ]`) // matches a broker setting
+	if !draft.IsManifest(source) && !settingPattern.Match(yamltree.NormalizeText(source)) {
+		return nil, usageError(fmt.Errorf("%s has no settings of a broker; --from takes server.properties or Strimzi's manifests", configPath))
 	}
-	text, problems := draft.Of(relativeTo(target, from), target, source, s.filesBeside(target))
+	text, problems := draft.Generate(pathRelativeToScenario(target, configPath), target, source, s.relativeFileReader(target))
 	if len(problems) == 0 {
 		return text, nil
 	}
-	wrong := make([]string, len(problems))
-	for i := range problems { // their places are in a scenario that nobody has
-		wrong[i] = problems[i].Message
+	messages := make([]string, len(problems))
+	for i := range problems { // omit positions: they refer to a scenario that was never written
+		messages[i] = problems[i].Message
 	}
-	return nil, &codedError{exitInvalid, errors.New("no scenario comes of that:\n" + strings.Join(slices.Compact(wrong), "\n"))}
+	return nil, &exitError{exitInvalid, errors.New("no scenario comes of that:\n" + strings.Join(slices.Compact(messages), "\n"))}
 }
 
-// relativeTo is a path as a scenario at target names it.
-func relativeTo(target, path string) string {
-	whole, err := filepath.Abs(path)
+// pathRelativeToScenario returns path relative to the directory of the scenario file target, or an
+// absolute path if that is not possible.
+func pathRelativeToScenario(target, path string) string {
+	absolute, err := filepath.Abs(path)
 	if err != nil {
 		return path
 	}
@@ -44,8 +46,8 @@ func relativeTo(target, path string) string {
 	if err != nil {
 		return path
 	}
-	if relative, err := filepath.Rel(folder, whole); err == nil {
+	if relative, err := filepath.Rel(folder, absolute); err == nil {
 		return filepath.ToSlash(relative)
 	}
-	return whole
+	return absolute
 }

@@ -13,21 +13,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// interruptible returns a context that ends with the first SIGINT, SIGTERM or SIGHUP,
-// and a channel that a second one closes. stop ends the watch and waits for it. In between
-// no garbage is collected: what has been done is written in the time that it takes to look
-// through a large heap, and then the program ends. GOMEMLIMIT holds all the same.
-func interruptible(parent context.Context) (ctx context.Context, again <-chan struct{}, stop func()) {
+// watchSignals returns a context that is canceled by the first SIGINT, SIGTERM or SIGHUP, and a
+// channel that is closed by the second. The stop function ends the watch and waits for its
+// goroutine.
+//
+// Garbage collection is disabled after the first signal, because scanning a large heap can take as
+// long as writing the partial results and exiting. GOMEMLIMIT still applies.
+func watchSignals(parent context.Context) (ctx context.Context, secondSignal <-chan struct{}, stop func()) {
 	ctx, cancel := context.WithCancel(parent)
 	signals := make(chan os.Signal, 2)
-	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it
-		ending = append(ending, syscall.SIGHUP) // the terminal was closed
+	watched := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores SIGHUP
+		watched = append(watched, syscall.SIGHUP) // the terminal was closed
 	}
-	signal.Notify(signals, ending...)
-	second, quit, gone := make(chan struct{}), make(chan struct{}), make(chan struct{})
+	signal.Notify(signals, watched...)
+	second, quit, exited := make(chan struct{}), make(chan struct{}), make(chan struct{})
 	go func() {
-		defer close(gone)
+		defer close(exited)
 		select {
 		case <-signals:
 			cancel()
@@ -44,15 +46,15 @@ func interruptible(parent context.Context) (ctx context.Context, again <-chan st
 	return ctx, second, func() {
 		signal.Stop(signals)
 		close(quit)
-		<-gone
+		<-exited
 		cancel()
 	}
 }
 
-// promptly carries out work that does not look at ctx, such as drawing a page. If ctx
-// ends meanwhile it does not wait for the end of the work: the program is ending. What
-// an interrupt has left is still to be reported, so work that begins after it is done.
-func promptly(ctx context.Context, work func() error) error {
+// runInterruptibly runs work that does not check ctx, such as rendering a report. If ctx is
+// canceled in the meantime, it returns without waiting, because the program is exiting. If ctx was
+// already canceled, work runs to completion, so that partial results are still reported.
+func runInterruptibly(ctx context.Context, work func() error) error {
 	if ctx.Err() != nil {
 		return work()
 	}
@@ -62,15 +64,16 @@ func promptly(ctx context.Context, work func() error) error {
 	case err := <-done:
 		return err
 	case <-ctx.Done():
-		return &codedError{exitInterrupted, errors.New("interrupted")}
+		return &exitError{exitInterrupted, errors.New("interrupted")}
 	}
 }
 
-// prompt lets an interrupt end a command at once: one that has nothing to report then.
-func prompt(cmd *cobra.Command) *cobra.Command {
+// exitOnInterrupt makes cmd return immediately on an interrupt. It is for commands that have no
+// partial result to report.
+func exitOnInterrupt(cmd *cobra.Command) *cobra.Command {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return promptly(cmd.Context(), func() error { return run(cmd, args) })
+		return runInterruptibly(cmd.Context(), func() error { return run(cmd, args) })
 	}
 	return cmd
 }

@@ -9,14 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// TestNobodyWaitsForDeafWork: an interrupt that comes during work which does not look at
-// its context ends it; work that begins afterwards is what is left to report, and is done.
-func TestNobodyWaitsForDeafWork(t *testing.T) {
+// TestInterruptAbandonsWorkThatIgnoresContext checks that runInterruptibly returns as soon as an
+// interrupt arrives. Work that starts after the interrupt reports partial results, so it must run
+// to completion.
+func TestInterruptAbandonsWorkThatIgnoresContext(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	release := make(chan struct{})
 	defer close(release)
-	err := promptly(ctx, func() error {
+	err := runInterruptibly(ctx, func() error {
 		cancel()
 		<-release
 		return nil
@@ -24,38 +25,40 @@ func TestNobodyWaitsForDeafWork(t *testing.T) {
 	if err == nil || exitCode(err) != exitInterrupted {
 		t.Errorf("interrupted work ends with %v", err)
 	}
-	last := errors.New("done to its end")
-	if err := promptly(ctx, func() error { return last }); !errors.Is(err, last) {
+	errFinished := errors.New("done to its end")
+	if err := runInterruptibly(ctx, func() error { return errFinished }); !errors.Is(err, errFinished) {
 		t.Errorf("work after the interrupt ends with %v", err)
 	}
 }
 
-func TestPanicInPromptWorkIsReturnedAsABug(t *testing.T) {
+func TestPanicInInterruptibleWorkIsReturnedAsBug(t *testing.T) {
 	t.Parallel()
-	err := promptly(t.Context(), func() error { panic("broken") })
+	err := runInterruptibly(t.Context(), func() error { panic("broken") })
 	if _, isBug := errors.AsType[*bug.Error](err); !isBug {
 		t.Errorf("the panic is lost: %v", err)
 	}
 }
 
-// slowInput is a file that takes longer to read than anybody waits.
-type slowInput struct {
+// An interruptingReader sends SIGINT to the process when it is read, and then blocks until it is
+// released.
+type interruptingReader struct {
 	t       *testing.T
 	release <-chan struct{}
 }
 
-func (in slowInput) Read([]byte) (int, error) {
-	interrupt(in.t)
-	<-in.release
+func (r interruptingReader) Read([]byte) (int, error) {
+	sendInterrupt(r.t)
+	<-r.release
 	return 0, io.EOF
 }
 
-// TestInterruptWhileAScenarioIsRead: a large one takes a second, in which nothing else looks.
-func TestInterruptWhileAScenarioIsRead(t *testing.T) {
+// Reading a large scenario takes about a second and does not check the context, but an interrupt
+// must still end the command.
+func TestInterruptWhileReadingScenario(t *testing.T) {
 	release := make(chan struct{})
 	defer close(release)
 	p := program{getenv: func(string) string { return "" }}
-	if code := p.run(t.Context(), []string{"run", "-"}, slowInput{t, release}, io.Discard, io.Discard); code != exitInterrupted {
+	if code := p.run(t.Context(), []string{"run", "-"}, interruptingReader{t, release}, io.Discard, io.Discard); code != exitInterrupted {
 		t.Errorf("exit code %d, want %d", code, exitInterrupted)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// listed is one embedded scenario in `kafkasim list --json`.
-type listed struct {
+// A scenarioListing describes one embedded scenario in `kafkasim list --json`.
+type scenarioListing struct {
 	Name        string `json:"name"`
 	Folder      string `json:"folder"`
 	Question    string `json:"question"`
@@ -26,13 +26,13 @@ func (s *session) listCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List the embedded scenarios by the question that they answer",
-		Args:  arguments(0, 0),
+		Args:  argCountBetween(0, 0),
 		RunE: func(*cobra.Command, []string) error {
 			all := embeddedScenarios()
 			if asJSON {
 				return s.printJSON(all)
 			}
-			_, err := s.stdout.Write(listText(all, s.width()))
+			_, err := s.stdout.Write(formatScenarioList(all, s.outputWidth()))
 			return err
 		},
 	}
@@ -40,27 +40,27 @@ func (s *session) listCommand() *cobra.Command {
 	return cmd
 }
 
-// embeddedScenarios lists them by the question that they answer, then by folder and
-// name.
-func embeddedScenarios() []listed {
-	var all []listed
+// embeddedScenarios returns the embedded scenarios, sorted by the question that they answer, then
+// by folder and name.
+func embeddedScenarios() []scenarioListing {
+	var all []scenarioListing
 	for _, e := range scenarios.Embedded() {
-		all = append(all, listed{e.Name, e.Folder, e.Question, e.Description()})
+		all = append(all, scenarioListing{e.Name, e.Folder, e.Question, e.Description()})
 	}
 	questions := scenarios.Questions()
-	slices.SortStableFunc(all, func(a, b listed) int {
+	slices.SortStableFunc(all, func(a, b scenarioListing) int {
 		return cmp.Compare(slices.Index(questions, a.Question), slices.Index(questions, b.Question))
 	})
 	return all
 }
 
-// listText sets the scenarios out under their questions, each with the first
-// sentence of its description.
-func listText(all []listed, width int) []byte {
+// formatScenarioList groups the scenarios under their questions and shows the first sentence of
+// each description.
+func formatScenarioList(all []scenarioListing, width int) []byte {
 	var out bytes.Buffer
-	names := 0
+	nameWidth := 0
 	for _, l := range all {
-		names = max(names, len(l.Name))
+		nameWidth = max(nameWidth, len(l.Name))
 	}
 	question := ""
 	for _, l := range all {
@@ -71,12 +71,13 @@ func listText(all []listed, width int) []byte {
 			question = l.Question
 			fmt.Fprintf(&out, "%s\n", question)
 		}
-		render.Hang(&out, fmt.Sprintf("  %-*s  ", names, l.Name), firstSentence(l.Description), width)
+		render.WriteHangingIndent(&out, fmt.Sprintf("  %-*s  ", nameWidth, l.Name), firstSentence(l.Description), width)
 	}
 	return out.Bytes()
 }
 
-// firstSentence is the text up to the first full stop that ends a sentence.
+// firstSentence returns text up to and including the first period that is followed by a space, with
+// whitespace normalized.
 func firstSentence(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
 	if i := strings.Index(text, ". "); i >= 0 {

@@ -1,6 +1,5 @@
-// Kafkasim predicts what an Apache Kafka cluster loses, how long it stalls and
-// how far its consumers lag, from a scenario file. `kafkasim help` lists what
-// it can do.
+// Kafkasim reads a scenario file and predicts how many records an Apache Kafka cluster loses, how
+// long it stalls and how far its consumers lag. Run `kafkasim help` for a list of commands.
 package main
 
 import (
@@ -13,15 +12,15 @@ import (
 )
 
 func main() {
-	// What Go cannot recover from, such as running out of memory, ends the process with SIGABRT
-	// instead of exit code 2, which means wrong usage.
+	// Make fatal runtime errors, such as running out of memory, end the process with SIGABRT. Go's
+	// default exit code, 2, means a usage error here.
 	debug.SetTraceback("crash")
 	os.Exit(run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
-// run is the whole program: it carries out args and returns the exit code.
+// run executes the command line in args with the real dependencies and returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	return program{
-		simulate: withinMemory(models.Simulate), simulatePart: partWithinMemory, measure: measureKafka, measurable: measurable, healthy: measureHealthy, getenv: os.Getenv,
+		simulate: withMemoryLimit(models.Simulate), simulatePart: simulatePartWithMemoryLimit, measure: measureKafka, checkMeasurable: checkMeasurable, measureHealthy: measureHealthy, getenv: os.Getenv,
 	}.run(ctx, args, stdin, stdout, stderr)
 }

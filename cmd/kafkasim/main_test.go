@@ -12,17 +12,17 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"kafkasim": docsMain, "kafkasim-fake": fakeMain, "kafkasim-measured": measuredMain})
+	testscript.Main(m, map[string]func(){"kafkasim": docsMain, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory})
 }
 
-// TestScripts runs testdata/*.txtar, which read as a person at a shell.
+// TestScripts runs the shell-like test scripts in testdata/*.txtar.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata",
 		UpdateScripts:       os.Getenv("GOLDEN") == "update",
 		RequireExplicitExec: true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": assertExitCode},
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("COLUMNS", "100")
 			return nil
@@ -30,8 +30,9 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// exits runs a command and compares its exit code: exits CODE COMMAND ARGS...
-func exits(ts *testscript.TestScript, neg bool, args []string) {
+// assertExitCode implements the script command "exits CODE COMMAND ARGS...", which runs a command
+// and checks its exit code.
+func assertExitCode(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE COMMAND ARGS...")
 	}
@@ -39,10 +40,10 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 	got := 0
 	err = ts.Exec(args[1], args[2:]...)
-	var ended *exec.ExitError
+	var exitErr *exec.ExitError
 	switch {
-	case errors.As(err, &ended):
-		got = ended.ExitCode()
+	case errors.As(err, &exitErr):
+		got = exitErr.ExitCode()
 	case err != nil:
 		ts.Fatalf("%s: %v", strings.Join(args[1:], " "), err)
 	}

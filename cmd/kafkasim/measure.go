@@ -14,30 +14,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A measurer runs a scenario on real Kafka, as measureKafka does.
-type measurer func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error)
+// A measureFunc runs a scenario on real Kafka. The production implementation is measureKafka.
+type measureFunc func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error)
 
-// kafkaOptions are what every command takes that runs real Kafka.
-type kafkaOptions struct {
-	image       string // "" for the usual one
-	repetitions int
-	again       int // in place of disturbed ones
-	seed        uint64
-	java        bool      // a calibration looks at Java clients too, where the image has them
-	keep        string    // directory for raw observations, or ""
-	log         io.Writer // a line for each step
-	engine      io.Writer // what is said of the container engine; nil: log
+// realKafkaOptions holds the options shared by all commands that run real Kafka.
+type realKafkaOptions struct {
+	image              string // container image; "" for the default
+	repetitions        int
+	maxRetries         int // extra repetitions allowed to replace disturbed ones
+	seed               uint64
+	includeJavaClients bool      // also calibrate Java clients, if the image has them
+	artifactDir        string    // directory for raw observations; "" to discard them
+	log                io.Writer // receives one line per step
+	engineLog          io.Writer // receives container engine messages; nil means use log
 }
 
-// measureOptions are the flags of `kafkasim measure`.
+// measureOptions holds the flags of `kafkasim measure`.
 type measureOptions struct {
-	set         []string
+	overrides   []string
 	seed        uint64
 	repetitions int
 	image       string
-	json        string
-	page        pageFlag
-	keep        string
+	jsonPath    string
+	report      reportFlag
+	artifactDir string
 	quiet       bool
 }
 
@@ -54,45 +54,46 @@ func (s *session) measureCommand() *cobra.Command {
 			"Linux and root. Nothing is left behind. A repetition takes the scenario's duration and about a\n" +
 			"minute more.",
 		Example: "  kafkasim measure leader-kill-acks-all --repetitions 3 --json measured.json",
-		Args:    arguments(1, 1),
+		Args:    argCountBetween(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("seed") {
-				o.set = append(o.set, "seed="+strconv.FormatUint(o.seed, 10))
+				o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 			}
 			return s.measureScenario(cmd.Context(), args[0], o)
 		},
 	}
-	setFlag(cmd, &o.set)
+	addSetFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed of arrivals and keys, a `NUMBER`, instead of the scenario's")
 	flags.IntVar(&o.repetitions, "repetitions", 3, "how often it is run, a `NUMBER`")
 	flags.StringVar(&o.image, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.json, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
-	o.page.add(cmd)
-	flags.StringVar(&o.keep, "keep", "", "keep journals, metadata logs and the brokers' and controllers' logs in `DIRECTORY`")
+	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
+	o.report.addFlags(cmd)
+	flags.StringVar(&o.artifactDir, "keep", "", "keep journals, metadata logs and the brokers' and controllers' logs in `DIRECTORY`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	s.fullFlag(cmd)
+	s.addFullFlag(cmd)
 	return cmd
 }
 
-// measureScenario measures one and reports it as `run` does.
+// measureScenario runs one scenario on real Kafka and reports the result in the same formats as
+// `kafkasim run`.
 func (s *session) measureScenario(ctx context.Context, name string, o measureOptions) error {
 	if o.repetitions < 1 {
-		return usage(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
+		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
 	}
-	specs, err := s.readScenarios([]string{name}, o.set)
+	specs, err := s.readScenarios([]string{name}, o.overrides)
 	if err != nil {
 		return err
 	}
 	spec := specs[0]
-	file, err := s.files.create(o.json)
+	file, err := s.files.create(o.jsonPath)
 	if err != nil {
 		return err
 	}
-	if err := o.page.claim(s); err != nil {
+	if err := o.report.createFile(s); err != nil {
 		return err
 	}
-	kafka := kafkaOptions{image: o.image, repetitions: o.repetitions, seed: spec.Seed, keep: o.keep, log: s.stderr}
+	kafka := realKafkaOptions{image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, log: s.stderr}
 	if o.quiet {
 		kafka.log = io.Discard
 	}
@@ -100,20 +101,20 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if set == nil || set.Replications == 0 {
 		if interrupted {
-			return &codedError{exitInterrupted, fmt.Errorf("%s: interrupted before the first repetition was done", spec.Name)}
+			return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first repetition was done", spec.Name)}
 		}
 		return runError
 	}
-	objectives.Judge(set, spec)
-	s.files.partial(set.Partial)
-	err = errors.Join(s.report(set, o.json, file), o.page.write(s, o.quiet, htmlOf(set)))
+	objectives.Evaluate(set, spec)
+	s.files.setPartial(set.Partial)
+	err = errors.Join(s.writeResult(set, o.jsonPath, file), o.report.write(s, o.quiet, htmlWriter(set)))
 	switch {
 	case err != nil:
 		return errors.Join(runError, err)
 	case interrupted:
-		return &codedError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %d of %d repetitions", spec.Name, set.Replications, o.repetitions)}
+		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %d of %d repetitions", spec.Name, set.Replications, o.repetitions)}
 	case runError != nil:
 		return runError
 	}
-	return ended(objectives.ExitCode(set.Objectives))
+	return silentExit(objectives.ExitCode(set.Objectives))
 }

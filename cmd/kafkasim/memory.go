@@ -15,52 +15,53 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// withinMemory runs fewer replications at a time than was asked for where this machine
-// has no memory for them. The result does not depend on it.
-func withinMemory(simulate models.Simulator) models.Simulator {
+// withMemoryLimit wraps simulate so that it runs fewer replications in parallel if they would not
+// fit in memory. The result does not depend on the parallelism.
+func withMemoryLimit(simulate models.Simulator) models.Simulator {
 	return func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-		options.Workers = workersFor(spec, options)
+		options.Workers = workerCount(spec, options)
 		return simulate(ctx, spec, options)
 	}
 }
 
-// partWithinMemory is withinMemory for a part.
-func partWithinMemory(ctx context.Context, spec *scenario.Spec, options models.Options, span part.Span) (*part.Recorder, error) {
-	options.Workers = workersFor(spec, options)
+// simulatePartWithMemoryLimit calls models.SimulatePart with the parallelism limited to what fits
+// in memory.
+func simulatePartWithMemoryLimit(ctx context.Context, spec *scenario.Spec, options models.Options, span part.Span) (*part.Recorder, error) {
+	options.Workers = workerCount(spec, options)
 	return models.SimulatePart(ctx, spec, options, span)
 }
 
-func workersFor(spec *scenario.Spec, options models.Options) int {
-	if plane, err := models.ChoosePlane(spec, options.Plane); err == nil && plane != "batch" {
-		return options.Workers // days and years keep no records
+func workerCount(spec *scenario.Spec, options models.Options) int {
+	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model != "batch" {
+		return options.Workers // the flow and yearly models store no individual records
 	}
-	return affordable(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
+	return workersThatFit(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
 }
 
-// affordable is how many replications of a size fit into free memory at a time, one at
-// least. Go's garbage collector lets a heap double before it collects, and the estimate
-// may be half of the truth; a quarter of the memory is left to others.
-func affordable(asked int, each, free unit.Bytes) int {
-	return max(1, min(asked, int(free/4*3/(4*each))))
+// workersThatFit returns how many replications fit in free memory at once, between 1 and requested.
+// It allows four times the estimate per run, because Go's heap may double between collections and
+// the estimate may be half the true size. A quarter of the memory is left to other processes.
+func workersThatFit(requested int, bytesPerRun, free unit.Bytes) int {
+	return max(1, min(requested, int(free/4*3/(4*bytesPerRun))))
 }
 
-// freeMemory is how much memory this process may take, by what the kernel has left and by
-// the limit of its container; without end where neither is known, as on macOS.
+// freeMemory returns the memory available to this process: the smaller of the kernel's available
+// memory and the cgroup limit. It returns math.MaxInt64 if neither is known, as on macOS.
 func freeMemory(read func(name string) ([]byte, error)) unit.Bytes {
 	free := unit.Bytes(math.MaxInt64)
-	number := func(text string) (unit.Bytes, bool) {
+	parseBytes := func(text string) (unit.Bytes, bool) {
 		n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 		return unit.Bytes(n), err == nil
 	}
-	if text, err := read("/proc/meminfo"); err == nil { // proc_meminfo(5)
+	if text, err := read("/proc/meminfo"); err == nil { // see proc_meminfo(5)
 		_, rest, _ := strings.Cut(string(text), "MemAvailable:")
 		kibibytes, _, _ := strings.Cut(rest, "kB")
-		if n, known := number(kibibytes); known {
+		if n, ok := parseBytes(kibibytes); ok {
 			free = n << 10
 		}
 	}
-	if text, err := read("/sys/fs/cgroup/memory.max"); err == nil { // "max" where there is none (cgroup v2)
-		if limit, limited := number(string(text)); limited {
+	if text, err := read("/sys/fs/cgroup/memory.max"); err == nil { // cgroup v2; contains "max" if unlimited
+		if limit, limited := parseBytes(string(text)); limited {
 			free = min(free, limit)
 		}
 	}

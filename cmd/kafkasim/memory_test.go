@@ -8,29 +8,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// TestFewerReplicationsWhereMemoryIsShort: four times the estimate of each fits into
-// three quarters of what is free.
-func TestFewerReplicationsWhereMemoryIsShort(t *testing.T) {
+// TestLowMemoryLimitsParallelism checks that four times the estimated memory of all concurrent runs
+// fits in three quarters of the free memory.
+func TestLowMemoryLimitsParallelism(t *testing.T) {
 	t.Parallel()
 	const gib = unit.Bytes(1 << 30)
 	for _, c := range []struct {
-		asked      int
-		each, free unit.Bytes
-		want       int
+		requested         int
+		bytesPerRun, free unit.Bytes
+		want              int
 	}{
-		{asked: 8, each: 3 << 20, free: 16 * gib, want: 8},
-		{asked: 8, each: gib, free: 16 * gib, want: 3},
-		{asked: 8, each: gib, free: gib, want: 1},
-		{asked: 8, each: gib, free: 0, want: 1},
-		{asked: 64, each: gib, free: math.MaxInt64, want: 64},
+		{requested: 8, bytesPerRun: 3 << 20, free: 16 * gib, want: 8},
+		{requested: 8, bytesPerRun: gib, free: 16 * gib, want: 3},
+		{requested: 8, bytesPerRun: gib, free: gib, want: 1},
+		{requested: 8, bytesPerRun: gib, free: 0, want: 1},
+		{requested: 64, bytesPerRun: gib, free: math.MaxInt64, want: 64},
 	} {
-		if got := affordable(c.asked, c.each, c.free); got != c.want {
-			t.Errorf("%d replications of %d bytes with %d free: %d at a time, want %d", c.asked, c.each, c.free, got, c.want)
+		if got := workersThatFit(c.requested, c.bytesPerRun, c.free); got != c.want {
+			t.Errorf("%d replications of %d bytes with %d free: %d at a time, want %d", c.requested, c.bytesPerRun, c.free, got, c.want)
 		}
 	}
 }
 
-func TestFreeMemoryIsTheLeastKnown(t *testing.T) {
+func TestFreeMemoryIsMinOfAvailableAndCgroupLimit(t *testing.T) {
 	t.Parallel()
 	const proc, limit = "/proc/meminfo", "/sys/fs/cgroup/memory.max"
 	meminfo := "MemTotal:       24683012 kB\nMemFree:        19356000 kB\nMemAvailable:   20000 kB\nBuffers:  1 kB\n"
@@ -45,7 +45,7 @@ func TestFreeMemoryIsTheLeastKnown(t *testing.T) {
 		"a large limit": {files: map[string]string{proc: meminfo, limit: "80000000\n"}, want: 20000 << 10},
 	} {
 		got := freeMemory(func(name string) ([]byte, error) {
-			if text, there := c.files[name]; there {
+			if text, ok := c.files[name]; ok {
 				return []byte(text), nil
 			}
 			return nil, os.ErrNotExist

@@ -26,55 +26,57 @@ func (s *session) mergeCommand() *cobra.Command {
 		Example: "  kafkasim run mine.yaml --runs 400 --part 1..200 --json part-1.json    # here\n" +
 			"  kafkasim run mine.yaml --runs 400 --part 201..400 --json part-2.json  # there\n" +
 			"  kafkasim merge part-1.json part-2.json --json result.json --report report.html",
-		Args: arguments(1, math.MaxInt),
+		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return s.merge(cmd.Context(), args, &o)
+			return s.runMerge(cmd.Context(), args, &o)
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.json, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
-	o.metrics.add(cmd)
-	o.page.add(cmd)
+	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
+	o.metrics.addFlags(cmd)
+	o.report.addFlags(cmd)
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	s.fullFlag(cmd)
+	s.addFullFlag(cmd)
 	return cmd
 }
 
-// merge reads the parts, and reports the result as a run does.
-func (s *session) merge(ctx context.Context, names []string, o *runOptions) error {
-	if err := o.metrics.check(1); err != nil {
+// runMerge merges the part files into one result and reports it in the same formats as `kafkasim
+// run`.
+func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) error {
+	if err := o.metrics.validate(1); err != nil {
 		return err
 	}
 	parts, err := s.readParts(names)
 	if err != nil {
 		return err
 	}
-	spec, err := specOfParts(&parts[0].Run)
+	spec, err := specFromParts(&parts[0].Run)
 	if err != nil {
 		return err
 	}
-	out, err := s.outputs(o)
+	out, err := s.createRunOutputs(o)
 	if err != nil {
 		return err
 	}
-	set, err := part.Merge(parts, models.OnAllCores)
+	set, err := part.Merge(parts, models.ParallelFor)
 	if err != nil {
 		return err
 	}
-	objectives.Judge(set, spec)
-	replayer := replay.Replayer{Spec: spec, Set: set, Plane: set.Plane, Cache: &s.stock}
-	// Parts that an earlier kafkasim has written merge too, without how the worst came about.
-	if err := replayer.FindCause(ctx); err != nil && !errors.Is(err, replay.ErrMismatch) {
+	objectives.Evaluate(set, spec)
+	replayer := replay.Replayer{Spec: spec, Set: set, Model: set.Plane, Cache: &s.incidentCache}
+	// Parts written by an earlier kafkasim version may not replay identically. They are still
+	// merged, but without a root cause.
+	if err := replayer.FindCause(ctx); err != nil && !errors.Is(err, replay.ErrFingerprintMismatch) {
 		return err
 	}
-	if err := s.deliver(set, o, out); err != nil {
+	if err := s.writeRunOutputs(set, o, out); err != nil {
 		return err
 	}
-	return ended(objectives.ExitCode(set.Objectives))
+	return silentExit(objectives.ExitCode(set.Objectives))
 }
 
-// readParts reads all parts of a run, or says everything that is wrong with them: one that cannot
-// be read is also missing, and the error says how to make it.
+// readParts reads all parts of a run and returns them in order, or reports all their problems at
+// once. An unreadable part is also reported as missing, with the command that recreates it.
 func (s *session) readParts(names []string) ([]*part.Part, error) {
 	var parts []*part.Part
 	var problems []error
@@ -91,14 +93,15 @@ func (s *session) readParts(names []string) ([]*part.Part, error) {
 		}
 		parts = append(parts, p)
 	}
-	sorted, err := part.Order(parts)
+	sorted, err := part.SortAndValidate(parts)
 	return sorted, errors.Join(append(problems, err)...)
 }
 
-// specOfParts is the scenario of a run, for its objectives.
-func specOfParts(run *part.Run) (*scenario.Spec, error) {
+// specFromParts parses the scenario stored in the part files, which is needed to evaluate its
+// objectives.
+func specFromParts(run *part.Run) (*scenario.Spec, error) {
 	about := &run.Header.About
-	spec, err := keptSpec(run.Header.Scenario, about.Text, about.Overrides, run.Files)
+	spec, err := parseStoredSpec(run.Header.Scenario, about.Text, about.Overrides, run.Files)
 	if err != nil {
 		return nil, fmt.Errorf("this version cannot read the parts' scenario any more (%w); merge them with kafkasim %s", err, run.Header.Version)
 	}

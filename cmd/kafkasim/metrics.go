@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// metric is one of the catalogue in `kafkasim metrics --json`.
-type metric struct {
+// A metricListing describes one metric in `kafkasim metrics --json`.
+type metricListing struct {
 	Name    string   `json:"name"`
 	Unit    string   `json:"unit"`
 	Kind    string   `json:"kind"`
@@ -24,13 +24,13 @@ func (s *session) metricsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "metrics",
 		Short: "List what a result holds and an objective can judge",
-		Args:  arguments(0, 0),
+		Args:  argCountBetween(0, 0),
 		RunE: func(*cobra.Command, []string) error {
-			all := catalogue()
+			all := listMetrics()
 			if asJSON {
 				return s.printJSON(all)
 			}
-			_, err := s.stdout.Write(metricsText(all, s.width()))
+			_, err := s.stdout.Write(formatMetricList(all, s.outputWidth()))
 			return err
 		},
 	}
@@ -38,30 +38,30 @@ func (s *session) metricsCommand() *cobra.Command {
 	return cmd
 }
 
-func catalogue() []metric {
-	var all []metric
+func listMetrics() []metricListing {
+	var all []metricListing
 	for _, m := range scenario.Metrics() {
-		all = append(all, metric{m.Name, m.Unit, m.Kind.String(), m.Labels, m.Meaning})
+		all = append(all, metricListing{m.Name, m.Unit, m.Kind.String(), m.Labels, m.Description})
 	}
 	return all
 }
 
-// metricsText sets the catalogue out as columns, the meaning last.
-func metricsText(all []metric, width int) []byte {
+// formatMetricList formats the metrics as a table with the description in the last column.
+func formatMetricList(all []metricListing, width int) []byte {
 	name, unit, kind := len("METRIC"), len("UNIT"), len("KIND")
 	for _, m := range all {
 		name, unit, kind = max(name, len(m.Name)), max(unit, len(m.Unit)), max(kind, len(m.Kind))
 	}
 	var out bytes.Buffer
-	row := func(m metric) {
-		render.Hang(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind), m.Meaning, width)
+	row := func(m metricListing) {
+		render.WriteHangingIndent(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind), m.Meaning, width)
 	}
-	row(metric{Name: "METRIC", Unit: "UNIT", Kind: "KIND", Meaning: "MEANING"})
+	row(metricListing{Name: "METRIC", Unit: "UNIT", Kind: "KIND", Meaning: "MEANING"})
 	for _, m := range all {
 		row(m)
 	}
 	out.WriteByte('\n')
-	render.Hang(&out, "", "Without a label a metric is the total or the worst of all; with one, as in lag.records{group=readers}, "+
+	render.WriteHangingIndent(&out, "", "Without a label a metric is the total or the worst of all; with one, as in lag.records{group=readers}, "+
 		"it is that of a cluster, topic, producer, group or broker. With --json the labels of each are listed.", width)
 	return out.Bytes()
 }

@@ -9,36 +9,37 @@ import (
 	"syscall"
 )
 
-// A checkedWriter remembers the first error of the writer below it, so that no
-// lost output goes unnoticed, and writes nothing after it.
-type checkedWriter struct {
-	to     io.Writer
-	mutex  sync.Mutex
-	err    error
-	enough bool // the reader has gone
+// A stickyErrorWriter records the first error of the underlying writer and writes nothing
+// afterwards, so that lost output is always detected.
+type stickyErrorWriter struct {
+	dest         io.Writer
+	mutex        sync.Mutex
+	err          error
+	readerClosed bool // the pipe or terminal has been closed
 }
 
-// Write writes p, or returns the first error that ever happened. Whoever has closed the pipe, as
-// head does, or the terminal, has read enough: what follows goes nowhere, and that is no error.
-func (w *checkedWriter) Write(p []byte) (int, error) {
+// Write writes p, or returns the first error that occurred earlier. If the pipe has been closed (as
+// by head) or the terminal is gone, further output is discarded without an error.
+func (w *stickyErrorWriter) Write(p []byte) (int, error) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	switch {
-	case w.enough:
+	case w.readerClosed:
 		return len(p), nil
 	case w.err != nil:
 		return 0, w.err
 	}
-	n, err := w.to.Write(p)
-	if errors.Is(err, syscall.EPIPE) || errors.Is(err, syscall.EIO) && isDevice(w.to) {
-		w.enough = true
+	n, err := w.dest.Write(p)
+	if errors.Is(err, syscall.EPIPE) || errors.Is(err, syscall.EIO) && isDevice(w.dest) {
+		w.readerClosed = true
 		return len(p), nil
 	}
 	w.err = err
 	return n, err
 }
 
-// isDevice reports whether w is a device, as a terminal is, also when it has been closed.
+// isDevice reports whether w is a character device such as a terminal. It also works after the
+// terminal has been closed.
 func isDevice(w io.Writer) bool {
 	f, isFile := w.(*os.File)
 	if !isFile {
@@ -48,25 +49,25 @@ func isDevice(w io.Writer) bool {
 	return err == nil && info.Mode()&os.ModeCharDevice != 0
 }
 
-// failure is the first error that a Write met, or nil.
-func (w *checkedWriter) failure() error {
+// firstError returns the first error from Write, or nil.
+func (w *stickyErrorWriter) firstError() error {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return w.err
 }
 
-// write writes a file whole.
-func (s *session) write(path string, content func(io.Writer) error) error {
+// writeFile atomically writes the file at path with the output of content.
+func (s *session) writeFile(path string, content func(io.Writer) error) error {
 	f, err := s.files.create(path)
 	if err != nil {
 		return err
 	}
-	return f.commitBy(content)
+	return f.commitWith(content)
 }
 
-// fileName makes a name of a scenario or a metric fit for a file anywhere: what
-// is not a letter, a digit, a point or a dash becomes a dash.
-func fileName(name string) string {
+// sanitizeFileName turns a scenario or metric name into a portable file name. Every character other
+// than an ASCII letter, digit, dot, dash or underscore becomes a dash.
+func sanitizeFileName(name string) string {
 	safe := strings.Map(func(r rune) rune {
 		switch {
 		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z', r >= '0' && r <= '9', r == '.', r == '-', r == '_':

@@ -16,8 +16,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// folderOf is a folder with files of a user, and this process in it.
-func folderOf(t *testing.T, files map[string]string) {
+// chdirToTempDirWith changes to a new temporary directory and writes the given files into it.
+func chdirToTempDirWith(t *testing.T, files map[string]string) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	for name, text := range files {
@@ -34,8 +34,9 @@ topics: [{name: events, partitions: 2, replication_factor: 3}]
 producers: [{name: playback, topic: events, rate: 20/s, record_size: 1 KiB, client: franz-go}]
 `
 
-// usersFiles are one of each kind that commands read.
-func usersFiles(t *testing.T) map[string]string {
+// setUpInputFiles changes to a temporary directory with one input file of each kind that commands
+// read, and returns their contents by name.
+func setUpInputFiles(t *testing.T) map[string]string {
 	t.Helper()
 	profile, _ := scenario.HardwareSource("container")
 	all := map[string]string{
@@ -44,41 +45,42 @@ func usersFiles(t *testing.T) map[string]string {
 			"network: 1250 MB/s, disk: 8 TB, disk_write: 2000 MB/s, disk_read: 4000 MB/s, price_per_hour: 0.5}\n",
 		"measured.csv": "time,records/s\n00:00,20\n12:00,30\n",
 	}
-	folderOf(t, all)
+	chdirToTempDirWith(t, all)
 	for name, args := range map[string][]string{
 		"result.json":   {"run", "small.yaml", "--quiet", "--json", "-"},
 		"baseline.yaml": {"check", "small.yaml", "--quiet", "--update-baseline", "--baseline", "baseline.yaml"},
 	} {
-		got := execute(oneRun, args...)
-		if got.code != exitDone {
+		got := execute(simulateEmptyResult, args...)
+		if got.code != exitOK {
 			t.Fatalf("%s: exit code %d: %s", args, got.code, got.stderr)
 		}
 		if all[name] = got.stdout; args[0] == "check" {
-			all[name] = content(t, name)
+			all[name] = mustReadFile(t, name)
 		}
 	}
-	folderOf(t, all)
+	chdirToTempDirWith(t, all)
 	return all
 }
 
-// oneRun is a simulator in which nothing happens.
-func oneRun(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-	set := partial(spec, spec.Replications)
+// simulateEmptyResult is a fake simulator that returns a complete result without metrics.
+func simulateEmptyResult(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	set := emptyPartialResult(spec, spec.Replications)
 	set.Partial = false
 	return set, nil
 }
 
-// TestNoOutputReplacesAFile that the command reads, nor another output, however the user spells it.
-// %s stands for the file.
-func TestNoOutputReplacesAFile(t *testing.T) {
-	effort.Slow(t)
-	files := usersFiles(t)
+// TestOutputNeverOverwritesInputOrOtherOutput checks that a command rejects an output path that
+// refers to one of its inputs or other outputs, however the path is spelled. In each command, %s
+// stands for the file.
+func TestOutputNeverOverwritesInputOrOtherOutput(t *testing.T) {
+	effort.SkipIfShort(t)
+	files := setUpInputFiles(t)
 	link := filepath.Join(t.TempDir(), "link")
-	if err := os.Symlink(must(filepath.Abs(".")), link); err != nil {
+	if err := os.Symlink(mustPath(filepath.Abs(".")), link); err != nil {
 		t.Skip("no symbolic links here")
 	}
 	p := fakeProgram()
-	p.simulate = oneRun
+	p.simulate = simulateEmptyResult
 	for i, c := range []struct{ file, command string }{
 		{"small.yaml", "run small.yaml --json %s"},
 		{"small.yaml", "run small.yaml --report %s"},
@@ -121,29 +123,30 @@ func TestNoOutputReplacesAFile(t *testing.T) {
 			t.Errorf("%s: exit code %d: %s", args, code, stderr.String())
 		}
 	}
-	for _, name := range names(t, ".") {
-		if got := content(t, name); got != files[name] {
+	for _, name := range listDir(t, ".") {
+		if got := mustReadFile(t, name); got != files[name] {
 			t.Errorf("%s holds %q", name, got)
 		}
 	}
 }
 
-func must(path string, err error) string {
+func mustPath(path string, err error) string {
 	if err != nil {
 		panic(err)
 	}
 	return path
 }
 
-// TestAPartStandsBesideTheWhole: whoever stops a run keeps the complete result of yesterday.
-func TestAPartStandsBesideTheWhole(t *testing.T) {
-	stopped := func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		interrupt(t)
+// An interrupted run must save its partial result next to an earlier complete one instead of
+// replacing it.
+func TestPartialResultDoesNotOverwriteCompleteResult(t *testing.T) {
+	simulateUntilInterrupt := func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		sendInterrupt(t)
 		<-ctx.Done()
-		return partial(spec, 2), ctx.Err()
+		return emptyPartialResult(spec, 2), ctx.Err()
 	}
-	folderOf(t, map[string]string{"result.json": "whole", "page.html": "whole", "empty": ""})
-	got := execute(stopped, "run", "leader-crash-acks-1", "--json", "result.json", "--report", "page.html", "--metrics", "empty")
+	chdirToTempDirWith(t, map[string]string{"result.json": "whole", "page.html": "whole", "empty": ""})
+	got := execute(simulateUntilInterrupt, "run", "leader-crash-acks-1", "--json", "result.json", "--report", "page.html", "--metrics", "empty")
 	if got.code != exitInterrupted {
 		t.Errorf("exit code %d", got.code)
 	}
@@ -154,48 +157,48 @@ func TestAPartStandsBesideTheWhole(t *testing.T) {
 			t.Errorf("stderr lacks %q:\n%s", want, got.stderr)
 		}
 	}
-	if result, page := content(t, "result.json"), content(t, "page.html"); result != "whole" || page != "whole" {
+	if result, page := mustReadFile(t, "result.json"), mustReadFile(t, "page.html"); result != "whole" || page != "whole" {
 		t.Errorf("the earlier files hold %.20q and %.20q", result, page)
 	}
-	if got, want := names(t, "."), []string{"empty", "page.html", "page.partial.html", "result.json", "result.partial.json"}; !slices.Equal(got, want) {
+	if got, want := listDir(t, "."), []string{"empty", "page.html", "page.partial.html", "result.json", "result.partial.json"}; !slices.Equal(got, want) {
 		t.Errorf("the folder holds %v, want %v", got, want)
 	}
-	if content(t, "empty") == "" { // as mktemp makes one
+	if mustReadFile(t, "empty") == "" { // an empty file, such as mktemp creates, may be replaced
 		t.Error("an empty file is nothing to keep")
 	}
 }
 
-// TestTwoWritersOfABaseline keep the entries of both, as make -j has them.
-func TestTwoWritersOfABaseline(t *testing.T) {
+// Several checks may update the same baseline at once, for example under make -j.
+func TestConcurrentBaselineUpdatesKeepAllEntries(t *testing.T) {
 	files := map[string]string{"server.properties": ""}
 	all := []string{"a", "b", "c", "d", "e", "f"}
 	for _, name := range all {
 		files[name+".yaml"] = strings.Replace(smallScenario, "small", name, 1)
 	}
-	folderOf(t, files)
-	var together sync.WaitGroup
-	together.Add(len(all))
+	chdirToTempDirWith(t, files)
+	var barrier sync.WaitGroup
+	barrier.Add(len(all))
 	var done sync.WaitGroup
 	for _, name := range all {
 		done.Go(func() {
 			got := execute(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-				together.Done()
-				together.Wait() // all have read the baseline
-				return oneRun(ctx, spec, o)
+				barrier.Done()
+				barrier.Wait() // wait until all checks have read the baseline
+				return simulateEmptyResult(ctx, spec, o)
 			}, "check", name+".yaml", "--baseline", "baseline.yaml", "--update-baseline", "--quiet")
-			if got.code != exitDone {
+			if got.code != exitOK {
 				t.Errorf("exit code %d: %s", got.code, got.stderr)
 			}
 		})
 	}
 	done.Wait()
-	text := content(t, "baseline.yaml")
+	text := mustReadFile(t, "baseline.yaml")
 	for _, name := range all {
 		if !strings.Contains(text, "\n- scenario: "+name+"\n") {
 			t.Errorf("the baseline has no %s", name)
 		}
 	}
-	if left := names(t, "."); len(left) != len(files)+1 {
+	if left := listDir(t, "."); len(left) != len(files)+1 {
 		t.Errorf("the folder holds %v", left)
 	}
 }

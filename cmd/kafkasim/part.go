@@ -16,105 +16,108 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A partFlag is --part of `kafkasim run`.
+// A partFlag holds the --part flag of `kafkasim run`, which selects a range of replications.
 type partFlag struct {
-	given string // "" without the flag
+	value string // "" if the flag is not set
 	span  part.Span
 }
 
-func (p *partFlag) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&p.given, "part", "", "only these runs, `FIRST..LAST` as in 201..400, and write them to --json for \"kafkasim merge\"")
+func (p *partFlag) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&p.value, "part", "", "only these runs, `FIRST..LAST` as in 201..400, and write them to --json for \"kafkasim merge\"")
 }
 
-// check reads the flag, and refuses others that need the whole result.
-func (p *partFlag) check(o *runOptions) error {
-	if p.given == "" {
+// validate parses --part and rejects flags that need the complete result.
+func (p *partFlag) validate(o *runOptions) error {
+	if p.value == "" {
 		return nil
 	}
-	ends := regexp.MustCompile(`^(\d{1,9})\.\.(\d{1,9})$`).FindStringSubmatch(p.given)
-	if ends != nil {
-		p.span.First, _ = strconv.Atoi(ends[1]) // so many digits are a number
-		p.span.Last, _ = strconv.Atoi(ends[2])
+	match := regexp.MustCompile(`^(\d{1,9})\.\.(\d{1,9})$`).FindStringSubmatch(p.value)
+	if match != nil {
+		p.span.First, _ = strconv.Atoi(match[1]) // cannot fail: at most nine digits
+		p.span.Last, _ = strconv.Atoi(match[2])
 	}
 	switch {
 	case p.span.First < 1 || p.span.Last < p.span.First:
-		return usage(fmt.Errorf("--part %s: write the first and the last run, counted from 1, as in 201..400", p.given))
-	case o.json == "":
-		return usage(errors.New("--part needs --json PART.json, the file for `kafkasim merge`"))
-	case o.page.path != "":
-		return usage(errors.New("--report shows the whole result, and a part is none; give --report to `kafkasim merge`"))
+		return usageError(fmt.Errorf("--part %s: write the first and the last run, counted from 1, as in 201..400", p.value))
+	case o.jsonPath == "":
+		return usageError(errors.New("--part needs --json PART.json, the file for `kafkasim merge`"))
+	case o.report.path != "":
+		return usageError(errors.New("--report shows the whole result, and a part is none; give --report to `kafkasim merge`"))
 	case o.metrics.path != "":
-		return usage(errors.New("--metrics is of the whole result, and a part is none; give --metrics to `kafkasim merge`"))
-	case o.follow.explain != "":
-		return usage(errors.New("--explain looks for what happened in the whole result, and a part is none; do a few runs with --explain and without --part"))
-	case o.follow.trace != "":
-		return usage(errors.New("--trace looks for what happened in the whole result, and a part is none; do a few runs with --trace and without --part"))
+		return usageError(errors.New("--metrics is of the whole result, and a part is none; give --metrics to `kafkasim merge`"))
+	case o.replay.explain != "":
+		return usageError(errors.New("--explain looks for what happened in the whole result, and a part is none; do a few runs with --explain and without --part"))
+	case o.replay.tracePath != "":
+		return usageError(errors.New("--trace looks for what happened in the whole result, and a part is none; do a few runs with --trace and without --part"))
 	}
 	return nil
 }
 
-// fits says why a scenario has no such part.
-func (p *partFlag) fits(spec *scenario.Spec) error {
+// validateForSpec returns a usage error if spec cannot be split into parts or has too few runs for
+// the selected range.
+func (p *partFlag) validateForSpec(spec *scenario.Spec) error {
 	switch {
 	case spec.Precision != nil:
-		return usage(fmt.Errorf("%s asks for precision: how many runs that takes is known from the results of all, and a part has its own alone; "+
+		return usageError(fmt.Errorf("%s asks for precision: how many runs that takes is known from the results of all, and a part has its own alone; "+
 			"take precision out of the scenario, and say with --runs how many there shall be", spec.Name))
 	case len(spec.Alerts) > 0:
-		return usage(fmt.Errorf("--part: a part does not keep what alert rules did; leave them out, or run %s on one machine", spec.Name))
+		return usageError(fmt.Errorf("--part: a part does not keep what alert rules did; leave them out, or run %s on one machine", spec.Name))
 	case p.span.Last > spec.Replications:
-		return usage(fmt.Errorf("--part %s: %s has %d runs; give all parts the same --runs, that of all together", p.span, spec.Name, spec.Replications))
+		return usageError(fmt.Errorf("--part %s: %s has %d runs; give all parts the same --runs, that of all together", p.span, spec.Name, spec.Replications))
 	}
 	return nil
 }
 
-// runPart runs a part of a scenario, which was read from name, and writes it.
+// runPart simulates the replications selected by --part and writes the part file. The name is the
+// argument from which spec was read.
 func (s *session) runPart(ctx context.Context, spec *scenario.Spec, name string, o *runOptions) error {
 	span := o.part.span
-	if err := o.part.fits(spec); err != nil {
+	if err := o.part.validateForSpec(spec); err != nil {
 		return err
 	}
-	out, err := s.outputs(o)
+	out, err := s.createRunOutputs(o)
 	if err != nil {
 		return err
 	}
-	shown := *spec
-	shown.Replications = span.Count()
-	p := s.watch(&shown, o.quiet)
-	done, runError := s.simulatePart(ctx, spec, s.modelOptions(o, p), span)
-	p.end()
+	displayed := *spec
+	displayed.Replications = span.Count()
+	p := s.newProgress(&displayed, o.quiet)
+	recorder, runError := s.simulatePart(ctx, spec, s.modelOptions(o, p), span)
+	p.finish()
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	switch {
 	case runError != nil && !interrupted:
 		return runError
-	case done == nil || done.Done() == 0:
-		return interruptedBefore(spec)
+	case recorder == nil || recorder.Count() == 0:
+		return interruptedBeforeFirstRun(spec)
 	}
-	write := func(to io.Writer) error { return done.Write(to, o.command(name)) }
-	s.files.partial(interrupted)
-	if o.json == "-" {
+	write := func(w io.Writer) error { return recorder.Write(w, o.rerunCommand(name)) }
+	s.files.setPartial(interrupted)
+	if o.jsonPath == "-" {
 		err = write(s.stdout)
 	} else {
-		err = out.json.commitBy(write)
+		err = out.json.commitWith(write)
 	}
 	switch {
 	case err != nil:
 		return err
 	case interrupted:
-		return &codedError{exitInterrupted, fmt.Errorf("%s: interrupted; the part has %s, and has to be run again", spec.Name, replications(done.Done(), span.Count()))}
+		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the part has %s, and has to be run again", spec.Name, formatRunCount(recorder.Count(), span.Count()))}
 	case !o.quiet:
-		s.say("part: %s, runs %s of %d", o.json, span, spec.Replications)
+		s.logf("part: %s, runs %s of %d", o.jsonPath, span, spec.Replications)
 	}
 	return nil
 }
 
-// command is what runs the same scenario in the same way.
-func (o *runOptions) command(name string) string {
-	words := []string{"kafkasim run", result.Quoted(name)}
-	for _, change := range o.set {
-		words = append(words, "--set", result.Quoted(change))
+// rerunCommand returns a command line that runs the named scenario with the same overrides and
+// model.
+func (o *runOptions) rerunCommand(name string) string {
+	words := []string{"kafkasim run", result.ShellQuote(name)}
+	for _, change := range o.overrides {
+		words = append(words, "--set", result.ShellQuote(change))
 	}
-	if o.plane != "auto" {
-		words = append(words, "--plane", o.plane)
+	if o.model != "auto" {
+		words = append(words, "--plane", o.model)
 	}
 	return strings.Join(words, " ")
 }

@@ -14,14 +14,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestAnInterruptedPartIsToBeRunAgain: the file says so, and so does merge, with the command.
-func TestAnInterruptedPartIsToBeRunAgain(t *testing.T) {
-	effort.Slow(t)
+// TestInterruptedPartMustBeRerun checks that an interrupted part file is marked as partial, and
+// that merge rejects it and prints the command to rerun it.
+func TestInterruptedPartMustBeRerun(t *testing.T) {
+	effort.SkipIfShort(t)
 	path := filepath.Join(t.TempDir(), "part.json")
 	p := program{getenv: func(string) string { return "" }, simulatePart: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.Span) (*part.Recorder, error) {
 		o.Progress = func(done, _ int) {
 			if done == 2 {
-				interrupt(t)
+				sendInterrupt(t)
 				<-ctx.Done()
 			}
 		}
@@ -32,34 +33,35 @@ func TestAnInterruptedPartIsToBeRunAgain(t *testing.T) {
 	if code := p.run(t.Context(), args, strings.NewReader(""), &stdout, &stderr); code != exitInterrupted || stdout.String() != "" {
 		t.Errorf("exit code %d, want %d; stdout %q", code, exitInterrupted, stdout.String())
 	}
-	if !strings.Contains(stderr.String(), "has to be run again") || !strings.Contains(content(t, path), `"partial": true`) {
+	if !strings.Contains(stderr.String(), "has to be run again") || !strings.Contains(mustReadFile(t, path), `"partial": true`) {
 		t.Errorf("neither stderr nor the file may hide that it is partial:\n%s", stderr.String())
 	}
 	got := execute(nil, "merge", path)
 	want := regexp.MustCompile(`part.json was interrupted after [2-9] of 20 runs; run it again:\n  ` +
 		`kafkasim run leader-crash-acks-1 --set replications=40 --part 1..20 --json `)
-	if got.code != exitBroken || got.stdout != "" || !want.MatchString(got.stderr) {
-		t.Errorf("exit code %d, want %d; stderr:\n%s", got.code, exitBroken, got.stderr)
+	if got.code != exitRuntimeError || got.stdout != "" || !want.MatchString(got.stderr) {
+		t.Errorf("exit code %d, want %d; stderr:\n%s", got.code, exitRuntimeError, got.stderr)
 	}
 }
 
-// TestADamagedPartIsRefused, and with it the result: a byte that changed on the way could be any number.
-func TestADamagedPartIsRefused(t *testing.T) {
-	whole := content(t, "testdata/part-1.json")
-	data := strings.Index(whole, `"data": "`) + len(`"data": "`)
+// A corrupt part file must fail the whole merge, because a changed byte could alter any number in
+// the result.
+func TestMergeRejectsCorruptPart(t *testing.T) {
+	intact := mustReadFile(t, "testdata/part-1.json")
+	data := strings.Index(intact, `"data": "`) + len(`"data": "`)
 	for name, c := range map[string]struct{ text, want string }{
-		"cut":     {whole[:len(whole)-100], "the end of the file is missing"},
+		"cut":     {intact[:len(intact)-100], "the end of the file is missing"},
 		"empty":   {"", "the end of the file is missing"},
-		"begin":   {whole[:data+20] + "AAAA" + whole[data+24:], "the part is damaged; copy it again, or run it again"},
-		"middle":  {whole[:data+2000] + "AAAA" + whole[data+2004:], "the part is damaged"},
-		"newer":   {strings.Replace(whole, `"part": 1`, `"part": 2`, 1), "format 2, and this version reads up to 1; use a newer kafkasim"},
+		"begin":   {intact[:data+20] + "AAAA" + intact[data+24:], "the part is damaged; copy it again, or run it again"},
+		"middle":  {intact[:data+2000] + "AAAA" + intact[data+2004:], "the part is damaged"},
+		"newer":   {strings.Replace(intact, `"part": 1`, `"part": 2`, 1), "format 2, and this version reads up to 1; use a newer kafkasim"},
 		"no part": {"scenario: mine", "this is no part of a run"},
 	} {
 		path := filepath.Join(t.TempDir(), "part.json")
 		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := execute(nil, "merge", path); got.code != exitBroken || got.stdout != "" || !strings.Contains(got.stderr, c.want) {
+		if got := execute(nil, "merge", path); got.code != exitRuntimeError || got.stdout != "" || !strings.Contains(got.stderr, c.want) {
 			t.Errorf("%s: exit code %d; stderr:\n%s", name, got.code, got.stderr)
 		}
 	}

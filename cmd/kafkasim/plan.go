@@ -22,33 +22,33 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// planOptions are the flags of `kafkasim plan`.
+// planOptions holds the flags of `kafkasim plan`.
 type planOptions struct {
-	in, retention, local, survive, record, member, catchUp, refill string
-	groups, copies                                                 int
-	swing, growth                                                  float64
-	objectives                                                     []string
-	autoscale                                                      bool
+	ingressRate, retention, localRetention, failureToSurvive, recordSize, consumerRate, catchUpTimes, reReplicationTime string
+	groupCount, replicationFactor                                                                                       int
+	peakToTrough, monthlyGrowthPercent                                                                                  float64
+	objectives                                                                                                          []string
+	autoscale                                                                                                           bool
 
-	catalogue, machines, cluster, disk string
-	add                                string
-	write, json                        string
-	set                                []string
-	noProof, quiet                     bool
-	maxTime                            time.Duration // of all proofs
-	page                               pageFlag
+	cataloguePath, machineGlob, clusterScenario, diskSize string
+	addedWorkloadPath                                     string
+	scenarioOutPath, jsonPath                             string
+	overrides                                             []string
+	skipSimulation, quiet                                 bool
+	maxTime                                               time.Duration // time limit for simulating all plans
+	report                                                reportFlag
 }
 
-// usualPlan is what is asked for where nobody says another thing.
-func usualPlan() planOptions {
+// defaultPlanOptions returns the default values of the `kafkasim plan` flags.
+func defaultPlanOptions() planOptions {
 	return planOptions{
-		retention: "7d", survive: "zone", record: "1KiB", member: "10MB/s", catchUp: "10min/30min", refill: "2d",
-		groups: 1, swing: 1, growth: 5, machines: "*", maxTime: 55 * time.Second,
+		retention: "7d", failureToSurvive: "zone", recordSize: "1KiB", consumerRate: "10MB/s", catchUpTimes: "10min/30min", reReplicationTime: "2d",
+		groupCount: 1, peakToTrough: 1, monthlyGrowthPercent: 5, machineGlob: "*", maxTime: 55 * time.Second,
 	}
 }
 
 func (s *session) planCommand() *cobra.Command {
-	o := usualPlan()
+	o := defaultPlanOptions()
 	cmd := &cobra.Command{
 		Use:   "plan [FILE|NAME]",
 		Short: "Find the cheapest cluster that carries a load",
@@ -56,299 +56,305 @@ func (s *session) planCommand() *cobra.Command {
 			"not the other machines. The load comes from flags, or from a scenario.",
 		Example: "  kafkasim plan --in 200MB/s --groups 2 --retention 3d --survive zone\n" +
 			"  kafkasim plan --in 150..250MB/s --swing 5",
-		Args: arguments(0, 1),
+		Args: argCountBetween(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return s.plan(cmd.Context(), cmd.Flags().Changed, args, &o)
+			return s.runPlan(cmd.Context(), cmd.Flags().Changed, args, &o)
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.in, "in", "", "what producers write at the peak after compression, a `RATE` such as 200MB/s or, in records, 1M/s, or a range such as 150..250MB/s")
-	f.Float64Var(&o.swing, "swing", o.swing, "peak over trough of a day, a `NUMBER`; 1: the same all day")
-	f.IntVar(&o.groups, "groups", o.groups, "a `NUMBER` of consumer groups that read everything")
+	f.StringVar(&o.ingressRate, "in", "", "what producers write at the peak after compression, a `RATE` such as 200MB/s or, in records, 1M/s, or a range such as 150..250MB/s")
+	f.Float64Var(&o.peakToTrough, "swing", o.peakToTrough, "peak over trough of a day, a `NUMBER`; 1: the same all day")
+	f.IntVar(&o.groupCount, "groups", o.groupCount, "a `NUMBER` of consumer groups that read everything")
 	f.StringVar(&o.retention, "retention", o.retention, "how long records are kept, a `TIME`")
-	f.StringVar(&o.local, "local-retention", "", "how long they stay on disks, a `TIME`; older ones lie in object storage")
-	f.IntVar(&o.copies, "copies", 0, "the replication factor, a `NUMBER`; without it as many replicas as --survive and objectives of durability take")
-	f.StringVar(&o.survive, "survive", o.survive, "what may be lost at the peak: `nothing|broker|zone`")
-	f.StringVar(&o.record, "record", o.record, "mean `SIZE` of a record")
-	f.StringVar(&o.member, "member", o.member, "what one consumer processes, a `RATE` in bytes or, as in 2500/s, in records")
-	f.StringVar(&o.catchUp, "catch-up", o.catchUp, "consumers that were all down for the first time have caught up after the second: `AWAY/LEVEL`")
+	f.StringVar(&o.localRetention, "local-retention", "", "how long they stay on disks, a `TIME`; older ones lie in object storage")
+	f.IntVar(&o.replicationFactor, "copies", 0, "the replication factor, a `NUMBER`; without it as many replicas as --survive and objectives of durability take")
+	f.StringVar(&o.failureToSurvive, "survive", o.failureToSurvive, "what may be lost at the peak: `nothing|broker|zone`")
+	f.StringVar(&o.recordSize, "record", o.recordSize, "mean `SIZE` of a record")
+	f.StringVar(&o.consumerRate, "member", o.consumerRate, "what one consumer processes, a `RATE` in bytes or, as in 2500/s, in records")
+	f.StringVar(&o.catchUpTimes, "catch-up", o.catchUpTimes, "consumers that were all down for the first time have caught up after the second: `AWAY/LEVEL`")
 	f.BoolVar(&o.autoscale, "autoscale", false, "consumers come and go with the load, by KEDA")
-	f.StringVar(&o.refill, "refill", o.refill, "a disk that is lost for good has its data back within this `TIME`; 0s: whenever")
+	f.StringVar(&o.reReplicationTime, "refill", o.reReplicationTime, "a disk that is lost for good has its data back within this `TIME`; 0s: whenever")
 	f.StringArrayVar(&o.objectives, "objective", nil, "what must hold, an `OBJECTIVE` as in a scenario, such as 'p99(produce.latency) < 50 ms' (repeatable)")
-	f.Float64Var(&o.growth, "growth", o.growth, "how much the load grows in a month, in `PERCENT`")
-	f.StringVar(&o.catalogue, "catalogue", "", "machines, volumes and prices of your own, a `FILE`; docs/planning.md has its form")
-	f.StringVar(&o.machines, "machines", o.machines, "choose among machines whose names match `GLOB`, as in 'm7g.*'")
-	f.StringVar(&o.cluster, "cluster", "", "say what the cluster of the scenario `FILE` carries, how long that lasts, and what more brokers bring")
-	f.StringVar(&o.add, "add", "", "with --cluster: say whether it carries the topics, producers and consumers of `FILE` too; ends with 99 if not")
-	f.StringVar(&o.disk, "disk", "", "with --cluster: the `SIZE` of each broker's disks, such as 2TB")
-	f.StringVar(&o.write, "write", "", "write the cheapest plan as a scenario to `FILE`, for run, check and compare")
-	setFlag(cmd, &o.set)
-	o.page.add(cmd)
-	f.BoolVar(&o.noProof, "no-proof", false, "only the arithmetic: run none of the plans through a day")
+	f.Float64Var(&o.monthlyGrowthPercent, "growth", o.monthlyGrowthPercent, "how much the load grows in a month, in `PERCENT`")
+	f.StringVar(&o.cataloguePath, "catalogue", "", "machines, volumes and prices of your own, a `FILE`; docs/planning.md has its form")
+	f.StringVar(&o.machineGlob, "machines", o.machineGlob, "choose among machines whose names match `GLOB`, as in 'm7g.*'")
+	f.StringVar(&o.clusterScenario, "cluster", "", "say what the cluster of the scenario `FILE` carries, how long that lasts, and what more brokers bring")
+	f.StringVar(&o.addedWorkloadPath, "add", "", "with --cluster: say whether it carries the topics, producers and consumers of `FILE` too; ends with 99 if not")
+	f.StringVar(&o.diskSize, "disk", "", "with --cluster: the `SIZE` of each broker's disks, such as 2TB")
+	f.StringVar(&o.scenarioOutPath, "write", "", "write the cheapest plan as a scenario to `FILE`, for run, check and compare")
+	addSetFlag(cmd, &o.overrides)
+	o.report.addFlags(cmd)
+	f.BoolVar(&o.skipSimulation, "no-proof", false, "only the arithmetic: run none of the plans through a day")
 	f.DurationVar(&o.maxTime, "max-time", o.maxTime, "prove plans for at most this `TIME`, and say what is left to prove")
 	f.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	f.StringVar(&o.json, "json", "", "write the answer as JSON to `FILE`, or to stdout if that is -")
+	f.StringVar(&o.jsonPath, "json", "", "write the answer as JSON to `FILE`, or to stdout if that is -")
 	return cmd
 }
 
-// A planning is a capacity.Planning with the file that its load comes from.
-type planning struct {
-	capacity.Planning
-	file *text // nil if the load comes from flags
+// A planState is a capacity.Planner together with the scenario file that defines its load.
+type planState struct {
+	capacity.Planner
+	loadScenario *scenarioText // nil if the load comes from flags
 }
 
-// plan answers what is asked.
-func (s *session) plan(ctx context.Context, given func(flag string) bool, args []string, o *planOptions) error {
-	if o.cluster != "" {
+// runPlan finds the cheapest clusters for the load, verifies them by simulation and writes the
+// result. With --cluster it reports the capacity of an existing cluster instead.
+func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool, args []string, o *planOptions) error {
+	if o.clusterScenario != "" {
 		if len(args) > 0 {
-			return usage(errors.New("--cluster asks what the cluster of a scenario carries, and no other load"))
+			return usageError(errors.New("--cluster asks what the cluster of a scenario carries, and no other load"))
 		}
-		if o.write != "" { // scripts may have it: released versions took it without a word
-			s.say("kafkasim: --write: nothing is written, as --cluster plans no other cluster; `kafkasim plan FILE --write NEW` does")
+		if o.scenarioOutPath != "" { // only warn: released versions silently accepted --write here
+			s.logf("kafkasim: --write: nothing is written, as --cluster plans no other cluster; `kafkasim plan FILE --write NEW` does")
 		}
-		return s.carried(given, o)
+		return s.reportClusterCapacity(isFlagSet, o)
 	}
-	if err := o.check(args); err != nil {
+	if err := o.validate(args); err != nil {
 		return err
 	}
-	p := &planning{}
-	p.Path, p.Parse = cmp.Or(o.write, capacity.NotWritten), p.parsePlanned
+	p := &planState{}
+	p.OutputPath, p.Parse = cmp.Or(o.scenarioOutPath, capacity.PlaceholderPath), p.parsePlanned
 	var err error
-	if p.Catalogue, err = s.chooseFrom(o); err != nil {
+	if p.Catalogue, err = s.loadCatalogue(o); err != nil {
 		return err
 	}
-	if err := s.ask(p, given, args, o); err != nil {
+	if err := s.fillPlanRequest(p, isFlagSet, args, o); err != nil {
 		return err
 	}
-	out, err := s.planOutputs(o)
+	out, err := s.createPlanOutputs(o)
 	if err != nil {
 		return err
 	}
-	p.Answer = p.Catalogue.Answer(p.Question)
-	if err := s.answerAsText(o, p.Text(s.width())); err != nil {
+	p.Recommendation = p.Catalogue.Recommend(p.Request)
+	if err := s.printPlanText(o, p.Text(s.outputWidth())); err != nil {
 		return err
 	}
-	if len(p.Answer.Plans) == 0 {
-		return errors.Join(s.answerAsJSON(o, out.json, p.JSON()), ended(exitFailed))
+	if len(p.Recommendation.Plans) == 0 {
+		return errors.Join(s.writePlanJSON(o, out.json, p.JSON()), silentExit(exitFailed))
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
 	defer cancel()
-	var end error // how the command ends, when all is written
-	if !o.noProof {
-		if end, err = s.prove(ctx, p, o); err != nil {
+	var exitErr error // determines the exit code once all outputs are written
+	if !o.skipSimulation {
+		if exitErr, err = s.verifyPlans(ctx, p, o); err != nil {
 			return err
 		}
 	}
-	if end, err = s.proveYear(ctx, p, o, end); err != nil {
+	if exitErr, err = s.verifyYearlyObjectives(ctx, p, o, exitErr); err != nil {
 		return err
 	}
-	s.files.partial(exitCode(end) == exitInterrupted)
-	if err := out.scenario.commit([]byte(p.scenarioAt(o.write))); err != nil {
+	s.files.setPartial(exitCode(exitErr) == exitInterrupted)
+	if err := out.scenario.commit([]byte(p.bestPlanScenario(o.scenarioOutPath))); err != nil {
 		return err
 	}
-	page := func(w io.Writer) error { return p.WriteHTML(w, version) }
-	return errors.Join(s.answerAsJSON(o, out.json, p.JSON()), o.page.write(s, o.quiet, page), end)
+	writePage := func(w io.Writer) error { return p.WriteHTML(w, version) }
+	return errors.Join(s.writePlanJSON(o, out.json, p.JSON()), o.report.write(s, o.quiet, writePage), exitErr)
 }
 
-// check refuses flags that make no sense where a cluster is planned.
-func (o *planOptions) check(args []string) error {
-	if o.add != "" {
-		return usage(errors.New("--add belongs to --cluster, which names the scenario of the cluster to add to"))
+// validate returns a usage error if a flag is invalid for planning a new cluster, that is, without
+// --cluster.
+func (o *planOptions) validate(args []string) error {
+	if o.addedWorkloadPath != "" {
+		return usageError(errors.New("--add belongs to --cluster, which names the scenario of the cluster to add to"))
 	}
-	if o.disk != "" {
-		return usage(errors.New("--disk belongs to --cluster; a plan chooses its disks"))
+	if o.diskSize != "" {
+		return usageError(errors.New("--disk belongs to --cluster; a plan chooses its disks"))
 	}
-	if len(o.set) > 0 && len(args) == 0 {
-		return usage(errors.New("--set changes a scenario; name the one to plan for"))
+	if len(o.overrides) > 0 && len(args) == 0 {
+		return usageError(errors.New("--set changes a scenario; name the one to plan for"))
 	}
-	if o.write == "-" {
-		return usage(errors.New("--write -: a scenario goes to a file; name it"))
+	if o.scenarioOutPath == "-" {
+		return usageError(errors.New("--write -: a scenario goes to a file; name it"))
 	}
 	if o.maxTime <= 0 {
-		return usage(fmt.Errorf("--max-time %v: write a time, as in 5m", o.maxTime))
+		return usageError(fmt.Errorf("--max-time %v: write a time, as in 5m", o.maxTime))
 	}
 	return nil
 }
 
-// planOutputs are the files of a plan; nil: none was asked for.
-type planOutputs struct{ json, scenario *file }
+// planOutputs holds the output files of `kafkasim plan`. A file is nil if it was not requested.
+type planOutputs struct{ json, scenario *outputFile }
 
-func (s *session) planOutputs(o *planOptions) (out planOutputs, err error) {
-	if out.json, err = s.files.create(o.json); err != nil {
+func (s *session) createPlanOutputs(o *planOptions) (out planOutputs, err error) {
+	if out.json, err = s.files.create(o.jsonPath); err != nil {
 		return out, err
 	}
-	if out.scenario, err = s.files.create(o.write); err != nil {
+	if out.scenario, err = s.files.create(o.scenarioOutPath); err != nil {
 		return out, err
 	}
-	return out, o.page.claim(s)
+	return out, o.report.createFile(s)
 }
 
-// ask fills in the question, from a scenario or from flags.
-func (s *session) ask(p *planning, given func(flag string) bool, args []string, o *planOptions) (err error) {
+// fillPlanRequest sets the planning request in p from the scenario named in args, or from the flags
+// if args is empty.
+func (s *session) fillPlanRequest(p *planState, isFlagSet func(flag string) bool, args []string, o *planOptions) (err error) {
 	if len(args) == 0 {
 		p.Objectives = o.objectives
-		if given("copies") && o.copies < 1 {
-			return usage(fmt.Errorf("--copies %d: there are 1 to 9", o.copies))
+		if isFlagSet("copies") && o.replicationFactor < 1 {
+			return usageError(fmt.Errorf("--copies %d: there are 1 to 9", o.replicationFactor))
 		}
-		p.Question, p.Load, p.ReplicasReason, err = o.question()
-		return usage(err)
+		p.Request, p.Load, p.ReplicasReason, err = o.requestFromFlags()
+		return usageError(err)
 	}
 	for _, flag := range []string{"swing", "groups", "retention", "local-retention", "copies", "objective", "autoscale"} {
-		if given(flag) {
-			return usage(fmt.Errorf("--%s: the scenario says it", flag))
+		if isFlagSet(flag) {
+			return usageError(fmt.Errorf("--%s: the scenario says it", flag))
 		}
 	}
-	l, err := s.loadFrom(args[0], given, o)
+	l, err := s.readPlanLoad(args[0], isFlagSet, o)
 	if err != nil {
 		return err
 	}
-	p.file, p.Source, p.Spec, p.LoadAssumption = &l.file, l.file.source, l.spec, l.assumed
-	if p.Question, err = o.questionOf(p.Spec); err != nil {
-		return usage(err)
+	p.loadScenario, p.Source, p.Spec, p.LoadAssumption = &l.input, l.input.source, l.spec, l.assumption
+	if p.Request, err = o.requestFromSpec(p.Spec); err != nil {
+		return usageError(err)
 	}
-	p.Question.Low, p.Question.High = l.low, l.high
+	p.Request.LowFactor, p.Request.HighFactor = l.lowFactor, l.highFactor
 	return nil
 }
 
-// scenarioAt is the best plan as a scenario that stands at path, from where it finds the files of the one that
-// was planned for.
-func (p *planning) scenarioAt(path string) string {
-	text := p.Scenario(&p.Answer.Plans[0])
-	if p.file == nil {
+// bestPlanScenario returns the best plan as a scenario to be saved at path. References to files in
+// the input scenario are rewritten so that they resolve from path.
+func (p *planState) bestPlanScenario(path string) string {
+	text := p.Scenario(&p.Recommendation.Plans[0])
+	if p.loadScenario == nil {
 		return text
 	}
-	return plan.Moved(text, p.Spec.Files, func(name string) string {
-		beside := filepath.Join(filepath.Dir(p.file.name), name)
-		if filepath.IsAbs(name) || relativeTo(p.file.name, beside) == relativeTo(path, beside) {
+	return plan.RewriteFilePaths(text, p.Spec.Files, func(name string) string {
+		resolved := filepath.Join(filepath.Dir(p.loadScenario.name), name)
+		if filepath.IsAbs(name) || pathRelativeToScenario(p.loadScenario.name, resolved) == pathRelativeToScenario(path, resolved) {
 			return name
 		}
-		return relativeTo(path, beside)
+		return pathRelativeToScenario(path, resolved)
 	})
 }
 
-// chooseFrom is the catalogue, with the machines that are asked for.
-func (s *session) chooseFrom(o *planOptions) (*plan.Catalogue, error) {
-	c := plan.AWS()
-	if o.catalogue != "" {
-		text, err := s.files.read(o.catalogue, maxSource)
+// loadCatalogue returns the AWS or user-supplied machine catalogue, filtered by --machines.
+func (s *session) loadCatalogue(o *planOptions) (*plan.Catalogue, error) {
+	c := plan.AWSCatalogue()
+	if o.cataloguePath != "" {
+		text, err := s.files.read(o.cataloguePath, maxInputBytes)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the catalogue: %w", err)
 		}
 		if c, err = plan.ParseCatalogue(text); err != nil {
-			return nil, &codedError{exitInvalid, fmt.Errorf("%s: %w", o.catalogue, err)}
+			return nil, &exitError{exitInvalid, fmt.Errorf("%s: %w", o.cataloguePath, err)}
 		}
 	}
 	var names []string
 	for i := range c.Machines {
 		names = append(names, c.Machines[i].Name)
 	}
-	if _, err := path.Match(o.machines, ""); err != nil {
-		return nil, usage(fmt.Errorf("--machines %s: %w", o.machines, err))
+	if _, err := path.Match(o.machineGlob, ""); err != nil {
+		return nil, usageError(fmt.Errorf("--machines %s: %w", o.machineGlob, err))
 	}
 	c.Machines = slices.DeleteFunc(c.Machines, func(m plan.Machine) bool {
-		is, _ := path.Match(o.machines, m.Name)
-		return !is
+		matches, _ := path.Match(o.machineGlob, m.Name)
+		return !matches
 	})
 	if len(c.Machines) == 0 {
-		return nil, usage(fmt.Errorf("--machines %s: there are %s", o.machines, strings.Join(names, ", ")))
+		return nil, usageError(fmt.Errorf("--machines %s: there are %s", o.machineGlob, strings.Join(names, ", ")))
 	}
 	return c, nil
 }
 
-// A mistakes collects what is wrong with flags.
-type mistakes []error
+// flagErrors collects errors in flag values, so that they can be reported together.
+type flagErrors []error
 
-func (m *mistakes) add(flag string, err error) {
+func (e *flagErrors) add(flag string, err error) {
 	if err != nil {
-		*m = append(*m, fmt.Errorf("--%s: %w", flag, err))
+		*e = append(*e, fmt.Errorf("--%s: %w", flag, err))
 	}
 }
 
-// question is what the flags ask; all that is wrong with them is said at once.
-func (o *planOptions) question() (q *plan.Question, l plan.Load, copies string, err error) {
-	var wrong mistakes
-	record, err := quantity.ParseSize(o.record)
-	wrong.add("record", err)
-	q = o.common(record, &wrong)
-	low, likely, high, err := parseRange(o.in, record)
-	wrong.add("in", err)
-	kept, err := quantity.ParseDuration(o.retention)
-	if err == nil && kept <= 0 {
+// requestFromFlags builds the planning request and the load from the flags, and reports all invalid
+// flags together. If it chooses the replication factor itself, replicasReason explains the choice.
+func (o *planOptions) requestFromFlags() (q *plan.Request, l plan.DailyLoad, replicasReason string, err error) {
+	var errs flagErrors
+	recordSize, err := quantity.ParseSize(o.recordSize)
+	errs.add("record", err)
+	q = o.baseRequest(recordSize, &errs)
+	low, likely, high, err := parseRateRange(o.ingressRate, recordSize)
+	errs.add("in", err)
+	retention, err := quantity.ParseDuration(o.retention)
+	if err == nil && retention <= 0 {
 		err = errors.New("nothing is kept; write a time such as 3d")
 	}
-	wrong.add("retention", err)
+	errs.add("retention", err)
 	switch {
-	case o.swing < 1:
-		wrong.add("swing", fmt.Errorf("%g: the peak is at least as high as the trough", o.swing))
-	case o.groups < 0 || o.groups > 100:
-		wrong.add("groups", fmt.Errorf("%d: there are 0 to 100", o.groups))
-	case o.copies < 0 || o.copies > 9:
-		wrong.add("copies", fmt.Errorf("%d: there are 1 to 9", o.copies))
-	case o.copies == 1 && q.Demand.Survives != plan.Whole:
-		wrong.add("copies", errors.New("what has one replica is down with its broker; ask for --survive nothing, or for more replicas"))
+	case o.peakToTrough < 1:
+		errs.add("swing", fmt.Errorf("%g: the peak is at least as high as the trough", o.peakToTrough))
+	case o.groupCount < 0 || o.groupCount > 100:
+		errs.add("groups", fmt.Errorf("%d: there are 0 to 100", o.groupCount))
+	case o.replicationFactor < 0 || o.replicationFactor > 9:
+		errs.add("copies", fmt.Errorf("%d: there are 1 to 9", o.replicationFactor))
+	case o.replicationFactor == 1 && q.Demand.ToleratedFailure != plan.Healthy:
+		errs.add("copies", errors.New("what has one replica is down with its broker; ask for --survive nothing, or for more replicas"))
 	}
-	l = plan.Load{Peak: likely, Swing: o.swing, Retention: kept}
-	if o.local != "" {
-		l.Local, err = quantity.ParseDuration(o.local)
-		if err == nil && (l.Local <= 0 || l.Local > kept) {
-			err = fmt.Errorf("%s: it must be more than nothing, and at most --retention", o.local)
+	l = plan.DailyLoad{Peak: likely, PeakToTrough: o.peakToTrough, Retention: retention}
+	if o.localRetention != "" {
+		l.LocalRetention, err = quantity.ParseDuration(o.localRetention)
+		if err == nil && (l.LocalRetention <= 0 || l.LocalRetention > retention) {
+			err = fmt.Errorf("%s: it must be more than nothing, and at most --retention", o.localRetention)
 		}
-		wrong.add("local-retention", err)
+		errs.add("local-retention", err)
 	}
-	must, err := readObjectives(o.objectives, o.groups)
-	wrong.add("objective", err)
-	if len(wrong) > 0 {
-		return nil, l, "", errors.Join(wrong...)
+	required, err := parseObjectives(o.objectives, o.groupCount)
+	errs.add("objective", err)
+	if len(errs) > 0 {
+		return nil, l, "", errors.Join(errs...)
 	}
-	q.Demand.Heed(must)
-	q.Demand.Copies, q.Demand.Groups = float64(o.copies), float64(o.groups)
-	q.Demand.Autoscaled = o.autoscale && o.groups > 0
-	q.Demand.Fill(l)
-	if o.copies == 0 {
-		copies = q.Demand.ChooseCopies(must)
+	q.Demand.ApplyObjectives(required)
+	q.Demand.ReplicationFactor, q.Demand.Groups = float64(o.replicationFactor), float64(o.groupCount)
+	q.Demand.Autoscaled = o.autoscale && o.groupCount > 0
+	q.Demand.SetLoad(l)
+	if o.replicationFactor == 0 {
+		replicasReason = q.Demand.ChooseReplicationFactor(required)
 	}
-	q.Low, q.High = float64(low/likely), float64(high/likely)
-	return q, l, copies, nil
+	q.LowFactor, q.HighFactor = float64(low/likely), float64(high/likely)
+	return q, l, replicasReason, nil
 }
 
-// questionOf asks it of a scenario's load.
-func (o *planOptions) questionOf(spec *scenario.Spec) (*plan.Question, error) {
-	var wrong mistakes
-	q := o.common(unit.KiB, &wrong)
-	if len(wrong) > 0 {
-		return nil, errors.Join(wrong...)
+// requestFromSpec builds the planning request for the load and objectives of a scenario.
+func (o *planOptions) requestFromSpec(spec *scenario.Spec) (*plan.Request, error) {
+	var errs flagErrors
+	q := o.baseRequest(unit.KiB, &errs)
+	if len(errs) > 0 {
+		return nil, errors.Join(errs...)
 	}
-	if err := q.Demand.FillFrom(spec); err != nil {
+	if err := q.Demand.SetLoadFromScenario(spec); err != nil {
 		return nil, fmt.Errorf("%s: %w", spec.Name, err)
 	}
-	if q.Demand.Copies < 2 { // what has one copy survives nothing
-		q.Demand.Survives = plan.Whole
+	if q.Demand.ReplicationFactor < 2 { // data with one replica survives no failure
+		q.Demand.ToleratedFailure = plan.Healthy
 	}
-	q.Demand.Heed(spec.Objectives)
+	q.Demand.ApplyObjectives(spec.Objectives)
 	return q, nil
 }
 
-// common is what flags say in any case.
-func (o *planOptions) common(record unit.Bytes, wrong *mistakes) *plan.Question {
-	q := &plan.Question{Low: 1, High: 1, Growth: o.growth / 100, Demand: plan.Demand{Record: record, Zones: 3}}
+// baseRequest returns a planning request with the flags that apply whether the load comes from
+// flags or from a scenario. It appends invalid flags to errs.
+func (o *planOptions) baseRequest(recordSize unit.Bytes, errs *flagErrors) *plan.Request {
+	q := &plan.Request{LowFactor: 1, HighFactor: 1, MonthlyGrowth: o.monthlyGrowthPercent / 100, Demand: plan.Demand{RecordSize: recordSize, Zones: 3}}
 	d := &q.Demand
 	var err error
-	d.Member, err = flow(o.member, record)
-	wrong.add("member", err)
-	d.Away, d.Level, err = catchUp(o.catchUp)
-	wrong.add("catch-up", err)
-	d.Refill, err = quantity.ParseDuration(o.refill)
-	wrong.add("refill", err)
-	d.Survives, err = survives(o.survive)
-	wrong.add("survive", err)
-	if o.growth <= 0 || o.growth > 1000 {
-		wrong.add("growth", fmt.Errorf("%g is out of range; it must be above 0 and at most 1000", o.growth))
+	d.ConsumerThroughput, err = parseRate(o.consumerRate, recordSize)
+	errs.add("member", err)
+	d.ConsumerOutage, d.CatchUpTime, err = parseCatchUp(o.catchUpTimes)
+	errs.add("catch-up", err)
+	d.RereplicationTime, err = quantity.ParseDuration(o.reReplicationTime)
+	errs.add("refill", err)
+	d.ToleratedFailure, err = parseSurvive(o.failureToSurvive)
+	errs.add("survive", err)
+	if o.monthlyGrowthPercent <= 0 || o.monthlyGrowthPercent > 1000 {
+		errs.add("growth", fmt.Errorf("%g is out of range; it must be above 0 and at most 1000", o.monthlyGrowthPercent))
 	}
 	return q
 }
 
-// readObjectives reads them as the planned scenario has them.
-func readObjectives(list []string, groups int) ([]scenario.Objective, error) {
+// parseObjectives parses the --objective values in a minimal scenario that has the same topic,
+// producer and group names as the planned one.
+func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
@@ -357,19 +363,20 @@ func readObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if groups > 0 {
 		source += fmt.Sprintf("consumers: [{group: readers-*, count: %d, topics: [events], members: 1, processing: {time: 1 ms}}]\n", groups)
 	}
-	spec, problems := scenarios.Parse("", []byte(source+plan.Objectives(list)), nil)
+	spec, problems := scenarios.Parse("", []byte(source+plan.ObjectivesYAML(list)), nil)
 	if len(problems) > 0 {
-		wrong := make([]error, len(problems))
+		errs := make([]error, len(problems))
 		for i := range problems {
-			wrong[i] = errors.New(problems[i].Message)
+			errs[i] = errors.New(problems[i].Message)
 		}
-		return nil, errors.Join(wrong...)
+		return nil, errors.Join(errs...)
 	}
 	return spec.Objectives, nil
 }
 
-// parseRange reads 200MB/s, or 150..250MB/s, of which the middle is likely, or 1M/s records of a size.
-func parseRange(text string, record unit.Bytes) (low, likely, high unit.ByteRate, err error) {
+// parseRateRange parses a rate such as "200MB/s", a range such as "150..250MB/s", or a record rate
+// such as "1M/s", which is multiplied by recordSize. The likely value is the midpoint of the range.
+func parseRateRange(text string, recordSize unit.Bytes) (low, likely, high unit.ByteRate, err error) {
 	if text == "" {
 		return 0, 1, 0, errors.New("say how much is written at the peak, as in --in 200MB/s, or name a scenario that says it")
 	}
@@ -377,7 +384,7 @@ func parseRange(text string, record unit.Bytes) (low, likely, high unit.ByteRate
 	if !isRange {
 		to = from
 	}
-	if high, err = flow(to, record); err != nil {
+	if high, err = parseRate(to, recordSize); err != nil {
 		return 0, 1, 0, err
 	}
 	if low = high; isRange {
@@ -387,7 +394,7 @@ func parseRange(text string, record unit.Bytes) (low, likely, high unit.ByteRate
 		if !strings.Contains(from, "/") {
 			from += "/s"
 		}
-		if low, err = flow(from, record); err != nil {
+		if low, err = parseRate(from, recordSize); err != nil {
 			return 0, 1, 0, err
 		}
 	}
@@ -397,46 +404,48 @@ func parseRange(text string, record unit.Bytes) (low, likely, high unit.ByteRate
 	return low, (low + high) / 2, high, nil
 }
 
-// flow reads 10MB/s, or 2500/s records of a size.
-func flow(text string, record unit.Bytes) (unit.ByteRate, error) {
+// parseRate parses a byte rate such as "10MB/s", or a record rate such as "2500/s", which is
+// multiplied by recordSize.
+func parseRate(text string, recordSize unit.Bytes) (unit.ByteRate, error) {
 	if number, isRecords := strings.CutSuffix(strings.ReplaceAll(text, " ", ""), "/s"); isRecords && !strings.HasSuffix(number, "B") && !strings.HasSuffix(number, "bit") {
 		r, err := quantity.ParseThroughput(strings.ReplaceAll(number, "k", "K") + "B/s")
-		return r * unit.ByteRate(record), positive(text, r, err)
+		return r * unit.ByteRate(recordSize), requirePositiveRate(text, r, err)
 	}
 	r, err := quantity.ParseThroughput(text)
-	return r, positive(text, r, err)
+	return r, requirePositiveRate(text, r, err)
 }
 
-func positive(text string, r unit.ByteRate, err error) error {
+func requirePositiveRate(text string, r unit.ByteRate, err error) error {
 	if err == nil && r <= 0 {
 		return fmt.Errorf("%s: it must be more than nothing", text)
 	}
 	return err
 }
 
-// catchUp reads 10min/30min.
-func catchUp(text string) (away, level time.Duration, err error) {
-	first, second, both := strings.Cut(text, "/")
-	if !both {
+// parseCatchUp parses a --catch-up value such as "10min/30min": how long consumers are down, and
+// how long they may take to catch up.
+func parseCatchUp(text string) (downtime, recoveryTime time.Duration, err error) {
+	first, second, ok := strings.Cut(text, "/")
+	if !ok {
 		return 0, 0, fmt.Errorf("%s: write two times, as in 10min/30min", text)
 	}
-	if away, err = quantity.ParseDuration(first); err == nil {
-		level, err = quantity.ParseDuration(second)
+	if downtime, err = quantity.ParseDuration(first); err == nil {
+		recoveryTime, err = quantity.ParseDuration(second)
 	}
-	if err == nil && away > 0 && level == 0 {
+	if err == nil && downtime > 0 && recoveryTime == 0 {
 		err = errors.New("nobody catches up at once; give the second time")
 	}
-	return away, level, err
+	return downtime, recoveryTime, err
 }
 
-func survives(text string) (plan.State, error) {
+func parseSurvive(text string) (plan.ClusterState, error) {
 	switch text {
 	case "nothing":
-		return plan.Whole, nil
+		return plan.Healthy, nil
 	case "broker":
 		return plan.BrokerLost, nil
 	case "zone":
 		return plan.ZoneLost, nil
 	}
-	return plan.Whole, fmt.Errorf("%s: there are nothing, broker and zone", text)
+	return plan.Healthy, fmt.Errorf("%s: there are nothing, broker and zone", text)
 }

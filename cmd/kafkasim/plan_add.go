@@ -8,39 +8,41 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// fits says whether the cluster of a scenario carries the topics and clients of another file too.
-func (s *session) fits(scenario text, cluster *capacity.Cluster, json *file, o *planOptions) error {
-	spec, err := s.withAdded(scenario, o.add)
+// reportAddedWorkload reports whether the scenario's cluster can also handle the topics and clients
+// in the --add file. If it cannot, the returned error carries exitFailed.
+func (s *session) reportAddedWorkload(base scenarioText, cluster *capacity.Cluster, jsonFile *outputFile, o *planOptions) error {
+	spec, err := s.parseWithAddedWorkload(base, o.addedWorkloadPath)
 	if err != nil {
 		return err
 	}
-	after, err := o.questionOf(spec)
+	after, err := o.requestFromSpec(spec)
 	if err != nil {
-		return usage(err)
+		return usageError(err)
 	}
-	after.Demand.Within(&spec.Clusters[0])
-	report, fits := cluster.ReportAdded(o.add, spec, after)
-	err = s.writeClusterReport(report, json, o)
+	after.Demand.SetZonesFrom(&spec.Clusters[0])
+	report, fits := cluster.ReportAdded(o.addedWorkloadPath, spec, after)
+	err = s.writeClusterReport(report, jsonFile, o)
 	if err == nil && !fits {
-		return ended(exitFailed)
+		return silentExit(exitFailed)
 	}
 	return err
 }
 
-// withAdded is a scenario with what another file adds. Files that either names are looked for beside both.
-func (s *session) withAdded(scenarioText text, name string) (*scenario.Spec, error) {
-	source, err := s.input(name, maxSource)
+// parseWithAddedWorkload parses the base scenario merged with the topics and clients in the named
+// file. Referenced files are looked up next to the scenario first, then next to the added file.
+func (s *session) parseWithAddedWorkload(base scenarioText, name string) (*scenario.Spec, error) {
+	source, err := s.readInput(name, maxInputBytes)
 	if err != nil {
-		return nil, usage(fmt.Errorf("--add: %w", err))
+		return nil, usageError(fmt.Errorf("--add: %w", err))
 	}
-	specs, err := s.parseAll([]text{scenarioText}, func(t text) (*scenario.Spec, []scenario.Problem) {
-		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.changes, Added: &scenario.File{Name: name, Text: string(source)}, ReadFile: func(file string) ([]byte, error) {
-			if t.read != nil {
-				if found, err := t.read(file); err == nil {
+	specs, err := s.parseAll([]scenarioText{base}, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
+		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, Added: &scenario.File{Name: name, Text: string(source)}, ReadFile: func(file string) ([]byte, error) {
+			if t.readFile != nil {
+				if found, err := t.readFile(file); err == nil {
 					return found, nil
 				}
 			}
-			return s.filesBeside(name)(file)
+			return s.relativeFileReader(name)(file)
 		}})
 	})
 	if err != nil {

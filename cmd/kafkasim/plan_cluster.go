@@ -11,47 +11,48 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// carried says what the cluster of a scenario carries: the reverse of a plan.
-func (s *session) carried(given func(flag string) bool, o *planOptions) error {
-	l, err := s.loadFrom(o.cluster, given, o)
+// reportClusterCapacity implements `kafkasim plan --cluster`: it reports how much load the
+// scenario's existing cluster can handle.
+func (s *session) reportClusterCapacity(isFlagSet func(flag string) bool, o *planOptions) error {
+	l, err := s.readPlanLoad(o.clusterScenario, isFlagSet, o)
 	if err != nil {
 		return err
 	}
 	spec := l.spec
-	q, err := o.questionOf(spec)
+	q, err := o.requestFromSpec(spec)
 	if err != nil {
-		return usage(err)
+		return usageError(err)
 	}
 	c := &spec.Clusters[0]
-	q.Demand.Within(c)
-	b := plan.Of(c.Brokers[0].Hardware)
-	b.Space = c.Brokers[0].Hardware.Disk
-	if o.disk != "" {
-		if b.Space, err = quantity.ParseSize(o.disk); err != nil || b.Space <= 0 {
-			return usage(fmt.Errorf("--disk %s: write a size such as 2TB", o.disk))
+	q.Demand.SetZonesFrom(c)
+	b := plan.CapacityOf(c.Brokers[0].Hardware)
+	b.DiskSize = c.Brokers[0].Hardware.Disk
+	if o.diskSize != "" {
+		if b.DiskSize, err = quantity.ParseSize(o.diskSize); err != nil || b.DiskSize <= 0 {
+			return usageError(fmt.Errorf("--disk %s: write a size such as 2TB", o.diskSize))
 		}
 	}
 	if err := checkSameHardware(c); err != nil {
-		return usage(err)
+		return usageError(err)
 	}
-	json, err := s.files.create(o.json)
+	jsonFile, err := s.files.create(o.jsonPath)
 	if err != nil {
 		return err
 	}
-	if err := o.page.claim(s); err != nil {
+	if err := o.report.createFile(s); err != nil {
 		return err
 	}
-	cluster := &capacity.Cluster{Spec: spec, Question: q, Broker: &b, Source: l.file.source, LoadAssumption: l.assumed}
-	if o.add != "" {
-		return s.fits(l.file, cluster, json, o)
+	cluster := &capacity.Cluster{Spec: spec, Request: q, Broker: &b, Source: l.input.source, LoadAssumption: l.assumption}
+	if o.addedWorkloadPath != "" {
+		return s.reportAddedWorkload(l.input, cluster, jsonFile, o)
 	}
-	return s.writeClusterReport(cluster.Report(), json, o)
+	return s.writeClusterReport(cluster.Report(), jsonFile, o)
 }
 
 // writeClusterReport writes a report in every format that the flags request.
-func (s *session) writeClusterReport(r *capacity.ClusterReport, json *file, o *planOptions) error {
-	return errors.Join(s.answerAsText(o, r.Text(s.width())), s.answerAsJSON(o, json, r.JSON()),
-		o.page.write(s, o.quiet, func(w io.Writer) error { return r.WriteHTML(w, version) }))
+func (s *session) writeClusterReport(r *capacity.ClusterReport, jsonFile *outputFile, o *planOptions) error {
+	return errors.Join(s.printPlanText(o, r.Text(s.outputWidth())), s.writePlanJSON(o, jsonFile, r.JSON()),
+		o.report.write(s, o.quiet, func(w io.Writer) error { return r.WriteHTML(w, version) }))
 }
 
 // checkSameHardware returns an error if the brokers of a cluster differ in their hardware.

@@ -14,9 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// aFound is a cluster as `init --from-cluster` describes it: with replicas on brokers, and with blanks or without
-// producers where nobody knows a rate.
-const aFound = `scenario: found
+// discoveredClusterScenario is a cluster as `init --from-cluster` describes it: with explicit
+// replica assignments, and without producers because their rates are unknown.
+const discoveredClusterScenario = `scenario: found
 duration: 2 s
 cluster: {brokers: 5, racks: [a, b, c]}
 topics:
@@ -28,92 +28,95 @@ topics:
   - {name: idle, partitions: 9, replication_factor: 3, config: {retention.ms: -1}}
 `
 
-// TestAPlanReadsALoad that a scenario says, leaves open or lacks, and what it writes runs.
-func TestAPlanReadsALoad(t *testing.T) {
-	effort.Slow(t)
+// TestPlanReadsLoadFromScenario covers scenarios whose producer rates are given, marked fill-in or
+// missing, and checks that the planned scenario runs.
+func TestPlanReadsLoadFromScenario(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	file, planned := filepath.Join(dir, "found.yaml"), filepath.Join(dir, "planned.yaml")
-	blank, kept := "producers:\n  - {name: app, topic: events, rate: fill-in, record_size: 1 KiB}   # by hand\n", "topics.idle.config.retention.ms=86400000"
+	blank, finiteRetention := "producers:\n  - {name: app, topic: events, rate: fill-in, record_size: 1 KiB}   # by hand\n", "topics.idle.config.retention.ms=86400000"
 	for _, c := range []struct {
-		name, rest string
-		args       []string
-		code       int
-		says       string
+		name, extraYAML string
+		args            []string
+		code            int
+		wantOutput      string
 	}{
-		{"a blank", blank, nil, exitDone, "2.048 MB/s are assumed for 2 topics"},
-		{"a blank with a load", blank, []string{"--in", "1MB/s"}, exitDone, "carry 1 MB/s, "},
-		{"a blank with a range", blank, []string{"--in", "1..3MB/s"}, exitDone, "carry 3 MB/s, "},
-		{"a blank that is filled in", blank, []string{"--set", "producers.app.rate=500/s"}, exitDone, "carry 512 KB/s, "},
-		{"nobody writes", "", []string{"--in", "1MB/s", "--set", kept}, exitDone, "carry 1 MB/s, "},
+		{"a blank", blank, nil, exitOK, "2.048 MB/s are assumed for 2 topics"},
+		{"a blank with a load", blank, []string{"--in", "1MB/s"}, exitOK, "carry 1 MB/s, "},
+		{"a blank with a range", blank, []string{"--in", "1..3MB/s"}, exitOK, "carry 3 MB/s, "},
+		{"a blank that is filled in", blank, []string{"--set", "producers.app.rate=500/s"}, exitOK, "carry 512 KB/s, "},
+		{"nobody writes", "", []string{"--in", "1MB/s", "--set", finiteRetention}, exitOK, "carry 1 MB/s, "},
 		{"kept forever", "", []string{"--in", "1MB/s"}, exitUsage, "--set topics.idle.config.retention.ms="},
-		{"one that breaks brokers", blank + "faults: [{at: 1 s, kind: broker_crash, target: broker 5}, {at: 1 s, kind: rack_loss, target: rack c}]\n", nil, exitDone, "3 m7g.large"},
+		{"one that breaks brokers", blank + "faults: [{at: 1 s, kind: broker_crash, target: broker 5}, {at: 1 s, kind: rack_loss, target: rack c}]\n", nil, exitOK, "3 m7g.large"},
 		{"two loads", strings.Replace(blank, "fill-in", "10/s", 1), []string{"--in", "1MB/s"}, exitUsage, "--in: the scenario says it"},
 	} {
-		if err := os.WriteFile(file, []byte(aFound+c.rest), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(discoveredClusterScenario+c.extraYAML), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		got := execute(nil, append([]string{"plan", file, "--no-proof", "--write", planned}, c.args...)...)
-		if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.stdout+got.stderr), " "), c.says) {
-			t.Errorf("%s: exit code %d, want %d with %q:\n%s%s", c.name, got.code, c.code, c.says, got.stdout, got.stderr)
+		if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.stdout+got.stderr), " "), c.wantOutput) {
+			t.Errorf("%s: exit code %d, want %d with %q:\n%s%s", c.name, got.code, c.code, c.wantOutput, got.stdout, got.stderr)
 		}
-		if c.code != exitDone {
+		if c.code != exitOK {
 			continue
 		}
-		if got := execute(models.Simulate, "run", planned, "--replications", "1", "--set", "producers.0.rate=10/s", "--quiet"); got.code != exitDone {
-			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s", c.name, got.code, got.stderr, content(t, planned))
+		if got := execute(models.Simulate, "run", planned, "--replications", "1", "--set", "producers.0.rate=10/s", "--quiet"); got.code != exitOK {
+			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s", c.name, got.code, got.stderr, mustReadFile(t, planned))
 		}
 	}
-	if got := execute(nil, "plan", "--cluster", file, "--write", planned); got.code != exitDone || !strings.Contains(got.stderr, "nothing is written") {
+	if got := execute(nil, "plan", "--cluster", file, "--write", planned); got.code != exitOK || !strings.Contains(got.stderr, "nothing is written") {
 		t.Errorf("--cluster with --write: %+v", got)
 	}
 }
 
-// TestEveryMachineRuns: a scenario takes each machine that plans choose from by its name, and as a plan writes it.
-func TestEveryMachineRuns(t *testing.T) {
-	effort.Slow(t)
+// TestEveryCatalogueMachineCanBeSimulated checks that each machine that plan can choose works as a
+// scenario's hardware, both by name and in the form that plan writes.
+func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	planned := filepath.Join(t.TempDir(), "planned.yaml")
 	load := []string{"--set", "duration=1 s", "--set", "warmup=0 s", "--set", "producers.playback.rate=10/s", "--set", "faults=[]", "--set", "objectives=[]"}
-	for _, m := range plan.AWS().Machines {
-		if got := execute(nil, append([]string{"plan", "frozen-leader", "--machines", m.Name, "--no-proof", "--write", planned}, load...)...); got.code != exitDone {
+	for _, m := range plan.AWSCatalogue().Machines {
+		if got := execute(nil, append([]string{"plan", "frozen-leader", "--machines", m.Name, "--no-proof", "--write", planned}, load...)...); got.code != exitOK {
 			t.Errorf("%s: %+v", m.Name, got)
 			continue
 		}
 		for _, args := range [][]string{{planned}, append([]string{"frozen-leader", "--set", "cluster.hardware=" + m.Name}, load...)} {
-			if got := execute(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...); got.code != exitDone {
+			if got := execute(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...); got.code != exitOK {
 				t.Errorf("%s: run %v ends with %d: %s", m.Name, args, got.code, got.stderr)
 			}
 		}
 	}
 }
 
-// TestAPlanEndsInTime, and says what is not proven.
-func TestAPlanEndsInTime(t *testing.T) {
-	effort.Slow(t)
+// TestPlanStopsAtMaxTime checks that plan ends when --max-time expires and lists the plans that it
+// has not verified.
+func TestPlanStopsAtMaxTime(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range []struct {
-		name       string
-		days, runs int // that are done, and of the next day
-		code       int
-		open       string
+		name              string
+		simulations, runs int // plans simulated in time, and runs finished of the next plan
+		code              int
+		wantUnverified    string
 	}{
 		{"in the first day", 0, 0, exitInconclusive, "3 m7g.large, 3 m7g.xlarge, 3 m5.large"},
-		{"after some runs of it", 0, 2, exitDone, "3 m7g.xlarge, 3 m5.large"},
-		{"in the second day", 1, 0, exitDone, "3 m7g.xlarge, 3 m5.large"},
+		{"after some runs of it", 0, 2, exitOK, "3 m7g.xlarge, 3 m5.large"},
+		{"in the second day", 1, 0, exitOK, "3 m7g.xlarge, 3 m5.large"},
 	} {
-		days := 0
+		simulations := 0
 		got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-			if days++; days <= c.days {
-				return partial(spec, 30), nil
+			if simulations++; simulations <= c.simulations {
+				return emptyPartialResult(spec, 30), nil
 			}
 			<-ctx.Done()
-			if days == 1 {
-				return partial(spec, c.runs), ctx.Err()
+			if simulations == 1 {
+				return emptyPartialResult(spec, c.runs), ctx.Err()
 			}
 			return nil, ctx.Err()
 		}, "plan", "--in", "10MB/s", "--quiet", "--max-time", "300ms")
-		if said := strings.Join(strings.Fields(got.stdout), " "); got.code != c.code || !strings.Contains(said, "not simulated within 300ms: "+c.open+"; --max-time 1m ") {
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.code != c.code || !strings.Contains(output, "not simulated within 300ms: "+c.wantUnverified+"; --max-time 1m ") {
 			t.Errorf("%s: exit code %d, stdout:\n%s\nstderr: %s", c.name, got.code, got.stdout, got.stderr)
 		}
 	}

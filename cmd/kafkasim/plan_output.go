@@ -5,23 +5,24 @@ import (
 	"io"
 )
 
-// answerAsText writes an answer's text to stdout, unless that is for the JSON.
-func (s *session) answerAsText(o *planOptions, text []byte) error {
-	if o.json == "-" {
+// printPlanText prints text to stdout, unless --json - reserves stdout for JSON.
+func (s *session) printPlanText(o *planOptions, text []byte) error {
+	if o.jsonPath == "-" {
 		return nil
 	}
 	return s.print(text)
 }
 
-// answerAsJSON writes it where it is asked for.
-func (s *session) answerAsJSON(o *planOptions, to *file, answer any) error {
-	if o.json == "-" {
-		return s.printJSON(answer)
+// writePlanJSON writes value as JSON to stdout or to the --json file. It does nothing if --json is
+// not set.
+func (s *session) writePlanJSON(o *planOptions, out *outputFile, value any) error {
+	if o.jsonPath == "-" {
+		return s.printJSON(value)
 	}
-	return to.commitBy(func(w io.Writer) error { return indentedJSON(w, answer) })
+	return out.commitWith(func(w io.Writer) error { return writeIndentedJSON(w, value) })
 }
 
-func indentedJSON(w io.Writer, v any) error {
+func writeIndentedJSON(w io.Writer, v any) error {
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)

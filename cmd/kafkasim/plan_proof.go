@@ -17,103 +17,108 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// proofIncidents are simulated for each price: three plans are to be proven in a minute.
-const proofIncidents = 12
+// incidentSamplesPerPlan is the number of incidents simulated for each impact estimate when a plan
+// is verified. It is low enough to verify three plans in a minute.
+const incidentSamplesPerPlan = 12
 
-// prove runs the best plans through a day. One that fails is replaced by a larger one; the
-// first that holds comes first. end is how the command ends when all is written: an interrupt, or the end of
-// --max-time, leaves what is known by then.
-func (s *session) prove(ctx context.Context, p *planning, o *planOptions) (end, err error) {
-	if p.NotSimulated = p.WhyNotSimulable(); p.NotSimulated != "" {
-		return ended(exitInconclusive), s.answerAsText(o, p.ProofText(s.width()))
+// verifyPlans simulates a day for each of the best plans. A plan that fails is replaced by a larger
+// one, and the first plan that passes is listed first. After an interrupt or when --max-time
+// expires, the results so far are kept. The caller returns exitErr once all outputs are written.
+func (s *session) verifyPlans(ctx context.Context, p *planState, o *planOptions) (exitErr, err error) {
+	if p.NotSimulatedReason = p.WhyNotSimulable(); p.NotSimulatedReason != "" {
+		return silentExit(exitInconclusive), s.printPlanText(o, p.SimulationText(s.outputWidth()))
 	}
-	proofs, err := p.Prove(func(spec *scenario.Spec) (*result.Set, error) { return s.day(ctx, spec, o.quiet) })
+	proofs, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) { return s.simulatePlan(ctx, spec, o.quiet) })
 	if err != nil && ctx.Err() == nil {
 		return nil, err
 	}
 	if err != nil {
-		end = cutShort(ctx, fmt.Sprintf("%d of the %d plans are proven", len(proofs), len(p.Answer.Plans)))
+		exitErr = earlyStopError(ctx, fmt.Sprintf("%d of the %d plans are proven", len(proofs), len(p.Recommendation.Plans)))
 	}
-	p.leaveOpen(ctx, p.Answer.Plans[len(proofs):], o)
+	p.noteUnverifiedPlans(ctx, p.Recommendation.Plans[len(proofs):], o)
 	if len(proofs) > 0 {
-		if exitCode(end) == exitInconclusive {
-			end = nil // of the best one it is known
+		if exitCode(exitErr) == exitInconclusive {
+			exitErr = nil // the best plan has a verdict, so the result is conclusive
 		}
-		if err := s.conclude(ctx, p, proofs); err != nil {
+		if err := s.rankVerifiedPlans(ctx, p, proofs); err != nil {
 			return nil, err
 		}
-		if p.Proofs[0].Failed != "" {
-			end = cmp.Or(end, ended(exitFailed))
+		if p.Proofs[0].FailureReason != "" {
+			exitErr = cmp.Or(exitErr, silentExit(exitFailed))
 		}
 	}
-	return end, s.answerAsText(o, p.ProofText(s.width()))
+	return exitErr, s.printPlanText(o, p.SimulationText(s.outputWidth()))
 }
 
-// conclude puts the plan that holds first, or finds out what would mend the best one.
-func (s *session) conclude(ctx context.Context, p *planning, proofs []proof.Proof) error {
-	p.Conclude(proofs)
-	if x := &p.Proofs[0]; x.Failed != "" && !x.Set.Overloaded() {
-		return s.findCure(ctx, p, x)
+// rankVerifiedPlans moves the first passing plan to the front. If the best plan failed for a reason
+// other than overload, it searches for a fix.
+func (s *session) rankVerifiedPlans(ctx context.Context, p *planState, proofs []proof.Verification) error {
+	p.ApplySimulations(proofs)
+	if x := &p.Proofs[0]; x.FailureReason != "" && !x.Results.Overloaded() {
+		return s.findFix(ctx, p, x)
 	}
 	return nil
 }
 
-// findCure looks into the run that went worst for what would have helped, as `run` does.
-func (s *session) findCure(ctx context.Context, p *planning, x *proof.Proof) error {
-	spec, err := p.SpecOf(&x.Plan)
-	if err != nil || x.Set.Plane == "years" {
+// findFix replays the worst run of a failed plan to find the root cause and a fix, as `kafkasim
+// run` does.
+func (s *session) findFix(ctx context.Context, p *planState, x *proof.Verification) error {
+	spec, err := p.SpecForPlan(&x.Plan)
+	if err != nil || x.Results.Plane == "years" {
 		return err
 	}
-	replayer := replay.Replayer{Spec: spec, Set: x.Set, Plane: x.Set.Plane, Cache: &s.stock}
+	replayer := replay.Replayer{Spec: spec, Set: x.Results, Model: x.Results.Plane, Cache: &s.incidentCache}
 	if err := replayer.FindCause(ctx); err != nil && ctx.Err() == nil {
 		return err
 	}
 	return nil
 }
 
-// cutShort is how a command ends whose proof was cut short: by an interrupt, or by --max-time.
-func cutShort(ctx context.Context, known string) error {
+// earlyStopError returns the error for a plan verification that was stopped early: exitInconclusive
+// if --max-time expired, and exitInterrupted otherwise.
+func earlyStopError(ctx context.Context, status string) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return ended(exitInconclusive)
+		return silentExit(exitInconclusive)
 	}
-	return &codedError{exitInterrupted, errors.New("interrupted; " + known)}
+	return &exitError{exitInterrupted, errors.New("interrupted; " + status)}
 }
 
-// leaveOpen says which plans no day was simulated of.
-func (p *planning) leaveOpen(ctx context.Context, plans []plan.Plan, o *planOptions) {
+// noteUnverifiedPlans records which plans were not simulated, with a hint on how to verify them.
+func (p *planState) noteUnverifiedPlans(ctx context.Context, plans []plan.Plan, o *planOptions) {
 	var names []string
 	for i := range plans {
-		names = append(names, proof.Name(&plans[i]))
+		names = append(names, proof.PlanName(&plans[i]))
 	}
 	if len(names) == 0 {
 		return
 	}
-	words, how := "not simulated", "--machines "+plans[0].Machine.Name+" proves that one"
+	message, hint := "not simulated", "--machines "+plans[0].Machine.Name+" proves that one"
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		words += fmt.Sprintf(" within %v", o.maxTime)
-		how = fmt.Sprintf("--max-time %.0fm gives them longer", math.Ceil(10*o.maxTime.Minutes()))
+		message += fmt.Sprintf(" within %v", o.maxTime)
+		hint = fmt.Sprintf("--max-time %.0fm gives them longer", math.Ceil(10*o.maxTime.Minutes()))
 	}
-	p.NotSimulated = words + ": " + strings.Join(names, ", ") + "; " + how
+	p.NotSimulatedReason = message + ": " + strings.Join(names, ", ") + "; " + hint
 }
 
-// day simulates a planned scenario. If --max-time ends first, the verdicts are those of the finished runs.
-func (s *session) day(ctx context.Context, spec *scenario.Spec, quiet bool) (*result.Set, error) {
-	set, err := s.evaluate(ctx, spec, kafkasim.Options{}, s.watch(spec, quiet), func(o *models.Options) { o.Incidents = proofIncidents })
-	if late := errors.Is(ctx.Err(), context.DeadlineExceeded) && set != nil && set.Replications > 0; err != nil && !late {
+// simulatePlan simulates a planned scenario. If --max-time expires first, the verdicts are based on
+// the finished runs.
+func (s *session) simulatePlan(ctx context.Context, spec *scenario.Spec, quiet bool) (*result.Set, error) {
+	set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{}, s.newProgress(spec, quiet), func(o *models.Options) { o.IncidentSamples = incidentSamplesPerPlan })
+	if timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) && set != nil && set.Replications > 0; err != nil && !timedOut {
 		return nil, err
 	}
 	return set, nil
 }
 
 // parsePlanned parses a planned scenario as if it were in the file that the load comes from.
-func (p *planning) parsePlanned(source []byte) (*scenario.Spec, error) {
-	planned := text{name: "the planned scenario", source: source}
-	if p.file != nil {
-		planned.name, planned.read = p.file.name, p.file.read
+func (p *planState) parsePlanned(source []byte) (*scenario.Spec, error) {
+	planned := scenarioText{name: "the planned scenario", source: source}
+	if p.loadScenario != nil {
+		planned.name, planned.readFile = p.loadScenario.name, p.loadScenario.readFile
 	}
 	spec, problems := planned.parse()
 	if len(problems) > 0 {
-		return nil, &codedError{exitInvalid, errors.New(problems[0].Message)}
+		return nil, &exitError{exitInvalid, errors.New(problems[0].Message)}
 	}
 	return spec, nil
 }

@@ -21,39 +21,40 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// tooSmall simulates nothing: days of fewer brokers than least are too much for them.
-func tooSmall(least int) models.Simulator {
+// simulatorOverloadedBelow returns a fake simulator that reports an overload for clusters with
+// fewer than minBrokers brokers.
+func simulatorOverloadedBelow(minBrokers int) models.Simulator {
 	return func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		set := partial(spec, spec.Replications)
+		set := emptyPartialResult(spec, spec.Replications)
 		set.Partial = false
-		if n := len(spec.Clusters[0].Brokers); n < least {
+		if n := len(spec.Clusters[0].Brokers); n < minBrokers {
 			set.Warnings = []string{fmt.Sprintf("%d brokers get more than their disk can do", n)}
 		}
 		return set, nil
 	}
 }
 
-// TestAPlanThatFailsGetsMoreBrokers: what is written, and what programs read, is the plan that
-// held.
-func TestAPlanThatFailsGetsMoreBrokers(t *testing.T) {
+// TestFailingPlanGetsMoreBrokers checks that the written scenario, the JSON and the HTML report all
+// describe the enlarged plan that passed.
+func TestFailingPlanGetsMoreBrokers(t *testing.T) {
 	dir := t.TempDir()
-	written, answer, page := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "plan.json"), filepath.Join(dir, "plan.html")
-	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--json", answer, "--report", page}
-	got := execute(tooSmall(12), args...)
-	if got.code != exitDone || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers get more than their disk can do; so there are more") ||
+	written, jsonPath, page := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "plan.json"), filepath.Join(dir, "plan.html")
+	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--json", jsonPath, "--report", page}
+	got := execute(simulatorOverloadedBelow(12), args...)
+	if got.code != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers get more than their disk can do; so there are more") ||
 		!strings.Contains(got.stdout, "so it is 12 m7g.large") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
 	}
-	var told capacity.AnswerJSON
-	text, err := os.ReadFile(answer)
+	var decoded capacity.RecommendationJSON
+	text, err := os.ReadFile(jsonPath)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := json.Unmarshal(text, &told); err != nil {
+	if err := json.Unmarshal(text, &decoded); err != nil {
 		t.Fatal(err)
 	}
-	if first := told.Plans[0]; first.Brokers != 12 || !first.Proof.Holds || len(first.Proof.Before) != 2 {
-		t.Errorf("the JSON has %d brokers, proof %+v", first.Brokers, first.Proof)
+	if first := decoded.Plans[0]; first.Brokers != 12 || !first.Simulation.Passed || len(first.Simulation.FailedSmallerClusters) != 2 {
+		t.Errorf("the JSON has %d brokers, proof %+v", first.Brokers, first.Simulation)
 	}
 	source, err := os.ReadFile(written)
 	if err != nil {
@@ -68,13 +69,13 @@ func TestAPlanThatFailsGetsMoreBrokers(t *testing.T) {
 	}
 }
 
-// TestPlanInABrowser shows the page to a browser, on a desktop and on a telephone.
-func TestPlanInABrowser(t *testing.T) {
-	chromium := browser(t)
+// TestPlanReportRendersInBrowser renders the plan's HTML report at desktop and phone widths.
+func TestPlanReportRendersInBrowser(t *testing.T) {
+	chromium := requireChromium(t)
 	page := filepath.Join(t.TempDir(), "plan.html")
-	day := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		set := partial(spec, 1)
-		set.Partial, set.Grid, set.About = false, result.Grid{Step: time.Hour, Count: 24}, result.AboutSpec(spec)
+	simulateDay := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		set := emptyPartialResult(spec, 1)
+		set.Partial, set.Grid, set.About = false, result.Grid{Step: time.Hour, Count: 24}, result.NewAbout(spec)
 		for _, name := range []string{"disk.write{broker=1}", "network.in{broker=1}", "network.out{broker=1}"} {
 			line := result.SeriesSummary{Name: name}
 			for h := range 24 {
@@ -85,57 +86,59 @@ func TestPlanInABrowser(t *testing.T) {
 		}
 		return set, nil
 	}
-	if got := execute(day, "plan", "--in", "150..250MB/s", "--swing", "5", "--quiet", "--report", page); got.code != exitDone {
+	if got := execute(simulateDay, "plan", "--in", "150..250MB/s", "--swing", "5", "--quiet", "--report", page); got.code != exitOK {
 		t.Fatalf("exit code %d: %s", got.code, got.stderr)
 	}
-	keepPage(t, page)
-	for width, s := range seen(t, chromium, page) {
+	savePageForReview(t, page)
+	for width, s := range inspectPage(t, chromium, page) {
 		if s.Figures != 4 || len(s.Found) > 0 {
 			t.Errorf("a window of %d shows %d figures; %v", width, s.Figures, s.Found)
 		}
 	}
 }
 
-// TestNoPlanHolds: then the command fails as an objective does.
-func TestNoPlanHolds(t *testing.T) {
-	got := execute(tooSmall(1000), "plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet")
+// If no plan passes, the command exits with the same code as for a failed objective.
+func TestPlanFailsIfNoPlanPasses(t *testing.T) {
+	got := execute(simulatorOverloadedBelow(1000), "plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet")
 	if got.code != exitFailed || !strings.Contains(got.stdout, "so none of the plans above holds") {
 		t.Errorf("exit code %d, stdout:\n%s", got.code, got.stdout)
 	}
 }
 
-// TestAnInterruptLeavesTheArithmetic: what is known by then is written, to files too.
-func TestAnInterruptLeavesTheArithmetic(t *testing.T) {
-	dir, days := t.TempDir(), 0
-	answer, cluster := filepath.Join(dir, "plan.json"), filepath.Join(dir, "cluster.yaml")
+// TestInterruptedPlanWritesResultsSoFar checks that the calculated plans and finished verifications
+// are printed and written to files after an interrupt.
+func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
+	dir, simulations := t.TempDir(), 0
+	jsonPath, cluster := filepath.Join(dir, "plan.json"), filepath.Join(dir, "cluster.yaml")
 	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		if days++; days == 1 {
-			return partial(spec, 1), nil
+		if simulations++; simulations == 1 {
+			return emptyPartialResult(spec, 1), nil
 		}
-		interrupt(t)
+		sendInterrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
-	}, "plan", "--in", "20MB/s", "--quiet", "--json", answer, "--write", cluster)
+	}, "plan", "--in", "20MB/s", "--quiet", "--json", jsonPath, "--write", cluster)
 	if got.code != exitInterrupted || !strings.Contains(got.stderr, "interrupted; 1 of the 3 plans are proven") || !strings.Contains(got.stdout, " carry 20 MB/s") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
 	}
-	var told capacity.AnswerJSON
-	if err := json.Unmarshal([]byte(content(t, answer)), &told); err != nil || len(told.Plans) != 3 || told.Plans[0].Proof == nil || told.Plans[1].Proof != nil {
-		t.Errorf("the JSON has %+v (%v)", told.Plans, err)
+	var decoded capacity.RecommendationJSON
+	if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil || len(decoded.Plans) != 3 || decoded.Plans[0].Simulation == nil || decoded.Plans[1].Simulation != nil {
+		t.Errorf("the JSON has %+v (%v)", decoded.Plans, err)
 	}
-	if _, problems := scenarios.Parse(cluster, []byte(content(t, cluster)), nil); len(problems) > 0 {
+	if _, problems := scenarios.Parse(cluster, []byte(mustReadFile(t, cluster)), nil); len(problems) > 0 {
 		t.Error(problems)
 	}
 }
 
-// TestAnInterruptLeavesOtherPlansOpen: one has failed, in three days, and of the others nobody knows.
-func TestAnInterruptLeavesOtherPlansOpen(t *testing.T) {
-	days := 0
+// In this test the first plan fails three simulations, and the interrupt arrives before the other
+// plans are simulated. The output must not claim that all plans fail.
+func TestInterruptLeavesRemainingPlansUnverified(t *testing.T) {
+	simulations := 0
 	got := execute(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		if days++; days <= 1+capacity.MaxEnlargements {
-			return tooSmall(1000)(ctx, spec, o)
+		if simulations++; simulations <= 1+capacity.MaxEnlargements {
+			return simulatorOverloadedBelow(1000)(ctx, spec, o)
 		}
-		interrupt(t)
+		sendInterrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "plan", "--in", "20MB/s", "--quiet")
@@ -144,39 +147,40 @@ func TestAnInterruptLeavesOtherPlansOpen(t *testing.T) {
 	}
 }
 
-// TestMoreBrokersThatDoNotHelp: what lags as long on a larger cluster is not a matter of brokers.
-func TestMoreBrokersThatDoNotHelp(t *testing.T) {
-	days := 0
+// If a larger cluster has the same lag, the brokers are not the bottleneck, and plan must stop
+// adding them.
+func TestPlanStopsAddingBrokersIfLagDoesNotImprove(t *testing.T) {
+	simulations := 0
 	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		days++
-		set := partial(spec, 30)
+		simulations++
+		set := emptyPartialResult(spec, 30)
 		set.Partial = false
-		set.Metrics = []result.Metric{{Name: "lag.drain", Unit: "s", Kind: result.Gauge, Samples: []result.Column{{Name: "value", Values: slices.Repeat([]float64{7200}, 30)}}}}
+		set.Metrics = []result.Metric{{Name: "lag.drain", Unit: "s", Kind: result.Gauge, Samples: []result.SampleColumn{{Name: "value", Values: slices.Repeat([]float64{7200}, 30)}}}}
 		return set, nil
 	}, "plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet")
-	if got.code != exitFailed || days != 2 || !strings.Contains(got.stdout, "it was 2 h; more brokers do not help") {
-		t.Errorf("exit code %d after %d days, stdout:\n%s", got.code, days, got.stdout)
+	if got.code != exitFailed || simulations != 2 || !strings.Contains(got.stdout, "it was 2 h; more brokers do not help") {
+		t.Errorf("exit code %d after %d days, stdout:\n%s", got.code, simulations, got.stdout)
 	}
 }
 
-// TestAProvenPlanHoldsAtAnotherSeed: what `plan --write` writes meets its objectives in `run`,
-// with days that the plan has not seen.
-func TestAProvenPlanHoldsAtAnotherSeed(t *testing.T) {
-	effort.Slow(t)
+// TestVerifiedPlanPassesWithAnotherSeed checks that the scenario written by `plan --write` meets
+// its objectives in `run`, with a seed that plan did not use.
+func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
+	effort.SkipIfShort(t)
 	cluster := filepath.Join(t.TempDir(), "cluster.yaml")
-	// Large records make few of them, which costs less to simulate.
-	if got := execute(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large", "--quiet", "--write", cluster); got.code != exitDone {
+	// Large records mean fewer records, which are cheaper to simulate.
+	if got := execute(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large", "--quiet", "--write", cluster); got.code != exitOK {
 		t.Fatalf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
 	}
-	if got := execute(models.Simulate, "run", cluster, "--seed", "2", "--quiet"); got.code != exitDone {
+	if got := execute(models.Simulate, "run", cluster, "--seed", "2", "--quiet"); got.code != exitOK {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
 	}
 }
 
-// TestADayThatIsTooMuchProvesNothing: a day says of machines that they get more than they can do
-// in a warning, by whose words a proof knows it.
-func TestADayThatIsTooMuchProvesNothing(t *testing.T) {
-	effort.Slow(t)
+// Plan verification recognizes an overload by the text of the flow model's warning. This test
+// ensures that the two stay in sync.
+func TestOverloadWarningFailsPlanVerification(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, problems := scenarios.Parse("day.yaml", []byte(`scenario: day
 description: Three brokers get twice what their disks can write.
@@ -193,15 +197,16 @@ producers: [{name: app, topic: events, rate: 40 MB/s, record_size: 10 KiB, clien
 	if err != nil {
 		t.Fatal(err)
 	}
-	if proof.Failure(set) == "" {
+	if proof.DescribeFailure(set) == "" {
 		t.Errorf("it holds, with the warnings %q", set.Warnings)
 	}
 }
 
-// TestTheWrittenScenarioHasThePlansMembers, whatever its groups had, however they are written.
-func TestTheWrittenScenarioHasThePlansMembers(t *testing.T) {
+// TestWrittenScenarioUsesPlannedConsumerCounts checks that plan replaces the size of each consumer
+// group, in flow style, block style and with an autoscaler.
+func TestWrittenScenarioUsesPlannedConsumerCounts(t *testing.T) {
 	dir := t.TempDir()
-	file, written, answer := filepath.Join(dir, "load.yaml"), filepath.Join(dir, "planned.yaml"), filepath.Join(dir, "plan.json")
+	file, written, jsonPath := filepath.Join(dir, "load.yaml"), filepath.Join(dir, "planned.yaml"), filepath.Join(dir, "plan.json")
 	text := `scenario: load
 duration: 24 h
 cluster: {brokers: 3, racks: 3}
@@ -222,67 +227,68 @@ consumers:
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, "plan", file, "--no-proof", "--write", written, "--json", answer); got.code != exitDone {
+	if got := execute(nil, "plan", file, "--no-proof", "--write", written, "--json", jsonPath); got.code != exitOK {
 		t.Fatalf("exit code %d: %s", got.code, got.stderr)
 	}
-	var told capacity.AnswerJSON
-	if err := json.Unmarshal([]byte(content(t, answer)), &told); err != nil {
+	var decoded capacity.RecommendationJSON
+	if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := scenarios.Parse(written, []byte(content(t, written)), nil)
+	spec, problems := scenarios.Parse(written, []byte(mustReadFile(t, written)), nil)
 	if len(problems) > 0 {
-		t.Fatalf("%v\n%s", problems, content(t, written))
+		t.Fatalf("%v\n%s", problems, mustReadFile(t, written))
 	}
-	all := told.Plans[0].Members
+	all := decoded.Plans[0].ConsumersPerGroup
 	if part, g := (all+3)/4, spec.Groups; g[0].Members != all || g[1].Members != part || g[2].Autoscaler.Max != all || all < 8 {
-		t.Errorf("the plan says %d members, and the file\n%s", all, content(t, written))
+		t.Errorf("the plan says %d members, and the file\n%s", all, mustReadFile(t, written))
 	}
 }
 
-// TestNinesAreProvenByAYear of the plan that has held its day; an interrupt leaves what the days have shown, and the
-// command that proves the rest.
-func TestNinesAreProvenByAYear(t *testing.T) {
-	answer := filepath.Join(t.TempDir(), "plan.json")
-	args := []string{"plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet", "--objective", "durability.acked.nines >= 5", "--json", answer}
+// TestDurabilityObjectiveIsVerifiedByYearlyModel checks that the yearly model runs on the plan that
+// passed its simulated day. After an interrupt, the output keeps the day's results and shows the
+// command that verifies the rest.
+func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
+	jsonPath := filepath.Join(t.TempDir(), "plan.json")
+	args := []string{"plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet", "--objective", "durability.acked.nines >= 5", "--json", jsonPath}
 	years := 0
 	simulate := func(nines float64) models.Simulator {
 		return func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-			set := partial(spec, 30)
+			set := emptyPartialResult(spec, 30)
 			set.Partial = false
 			if o.Plane != "years" {
 				return set, nil
 			}
 			if years++; nines == 0 {
-				interrupt(t)
+				sendInterrupt(t)
 				<-ctx.Done()
 				return nil, ctx.Err()
 			}
 			set.Metrics = []result.Metric{{
 				Name: "durability.acked.nines", Kind: result.Ratio, Mean: nines, CI95: result.Interval{Low: nines - 0.1, High: nines + 0.1},
-				Samples: []result.Column{{Name: "value", Values: slices.Repeat([]float64{nines - 1, nines + 1}, 15)}},
+				Samples: []result.SampleColumn{{Name: "value", Values: slices.Repeat([]float64{nines - 1, nines + 1}, 15)}},
 			}}
 			return set, nil
 		}
 	}
 	for _, c := range []struct {
-		nines float64
-		code  int
-		says  string
+		nines      float64
+		code       int
+		wantOutput string
 	}{
-		{7, exitDone, "durability.acked.nines >= 5: holds; it is 7 (6.9 … 7.1)"},
+		{7, exitOK, "durability.acked.nines >= 5: holds; it is 7 (6.9 … 7.1)"},
 		{4, exitFailed, "durability.acked.nines >= 5: fails; it is 4 (3.9 … 4.1)"},
 		{0, exitInterrupted, "`kafkasim run FILE --years 1` proves it"},
 	} {
 		got := execute(simulate(c.nines), args...)
-		if said := strings.Join(strings.Fields(got.stdout), " "); got.code != c.code || !strings.Contains(said, c.says) || !strings.Contains(said, "the plan holds") {
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.code != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "the plan holds") {
 			t.Errorf("%g nines: exit code %d, stdout:\n%s\nstderr: %s", c.nines, got.code, got.stdout, got.stderr)
 		}
-		var told capacity.AnswerJSON
-		if err := json.Unmarshal([]byte(content(t, answer)), &told); err != nil || len(told.Year) != 1 && c.nines > 0 {
-			t.Errorf("%g nines: the JSON has %+v (%v)", c.nines, told.Year, err)
+		var decoded capacity.RecommendationJSON
+		if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil || len(decoded.YearVerdicts) != 1 && c.nines > 0 {
+			t.Errorf("%g nines: the JSON has %+v (%v)", c.nines, decoded.YearVerdicts, err)
 		}
 	}
-	if got := execute(nil, append(args, "--no-proof")...); got.code != exitDone || !strings.Contains(got.stdout, "not proven") || years != 3 {
+	if got := execute(nil, append(args, "--no-proof")...); got.code != exitOK || !strings.Contains(got.stdout, "not proven") || years != 3 {
 		t.Errorf("without a proof: exit code %d after %d years, stdout:\n%s", got.code, years, got.stdout)
 	}
 }

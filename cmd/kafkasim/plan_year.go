@@ -10,36 +10,36 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 )
 
-// proveYear sums up a year of the best plan, where objectives ask how rare losses are and the plan has held so
-// far. Else, or where an interrupt comes first, it says what would prove them. Some objective failing ends the
-// command as it does in run.
-func (s *session) proveYear(ctx context.Context, p *planning, o *planOptions, before error) (end, err error) {
-	spec, err := p.SpecOf(&p.Answer.Plans[0])
-	if err != nil { // prove has said so
-		return before, nil
+// verifyYearlyObjectives runs the yearly model on the best plan if there are objectives about the
+// frequency of losses and the plan has passed so far. Otherwise, or after an interrupt, it prints
+// how to verify those objectives. A failed objective results in exitFailed, as in `kafkasim run`.
+func (s *session) verifyYearlyObjectives(ctx context.Context, p *planState, o *planOptions, priorErr error) (exitErr, err error) {
+	spec, err := p.SpecForPlan(&p.Recommendation.Plans[0])
+	if err != nil { // verifyPlans has already reported this error
+		return priorErr, nil
 	}
-	asked := capacity.AboutYears(spec)
-	if len(asked) == 0 {
-		return before, nil
+	yearlyObjectives := capacity.DurabilityObjectives(spec)
+	if len(yearlyObjectives) == 0 {
+		return priorErr, nil
 	}
-	end = before
-	if len(p.Proofs) > 0 && p.Proofs[0].Set.Plane == "years" { // its proof was that of years already
-		p.YearVerdicts = slices.DeleteFunc(slices.Clone(p.Proofs[0].Set.Objectives), func(o result.ObjectiveResult) bool { return !plan.AboutYears(o.Metric) })
-	} else if !o.noProof && before == nil {
-		year := p.YearOf(spec)
-		set, err := s.evaluate(ctx, year, kafkasim.Options{Plane: "years"}, s.watch(year, o.quiet), nil)
+	exitErr = priorErr
+	if len(p.Proofs) > 0 && p.Proofs[0].Results.Plane == "years" { // the plan was already verified with the yearly model
+		p.YearVerdicts = slices.DeleteFunc(slices.Clone(p.Proofs[0].Results.Objectives), func(o result.ObjectiveResult) bool { return !plan.IsDurabilityMetric(o.Metric) })
+	} else if !o.skipSimulation && priorErr == nil {
+		year := p.YearlySpec(spec)
+		set, err := s.simulateForVerdicts(ctx, year, kafkasim.Options{Plane: "years"}, s.newProgress(year, o.quiet), nil)
 		switch {
 		case ctx.Err() != nil:
-			end = cutShort(ctx, "the year is not summed up")
+			exitErr = earlyStopError(ctx, "the year is not summed up")
 		case err != nil:
 			return nil, err
 		default:
 			p.YearVerdicts = set.Objectives
 			if slices.ContainsFunc(p.YearVerdicts, func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail }) {
-				end = ended(exitFailed)
+				exitErr = silentExit(exitFailed)
 			}
 		}
 	}
-	p.YearObjectives = asked
-	return end, s.answerAsText(o, p.YearText(s.width()))
+	p.YearObjectives = yearlyObjectives
+	return exitErr, s.printPlanText(o, p.DurabilityText(s.outputWidth()))
 }

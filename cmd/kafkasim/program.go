@@ -18,98 +18,100 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// A partSimulator runs some of them, as models.SimulatePart does.
-type partSimulator func(context.Context, *scenario.Spec, models.Options, part.Span) (*part.Recorder, error)
+// A simulatePartFunc simulates a range of a scenario's replications. See models.SimulatePart.
+type simulatePartFunc func(context.Context, *scenario.Spec, models.Options, part.Span) (*part.Recorder, error)
 
-// A program is kafkasim and what it depends on.
+// A program holds the external dependencies of kafkasim, so that tests can replace them.
 type program struct {
-	simulate     models.Simulator // runs every replication of a scenario
-	simulatePart partSimulator
-	measure      measurer                   // real Kafka
-	measurable   func(*scenario.Spec) error // nil, or why real Kafka cannot run it here
-	calibrate    calibrator                 // this machine
-	healthy      healthMeasurer             // a healthy cluster, for a calibration
-	getenv       func(string) string
+	simulate        models.Simulator // runs every replication of a scenario
+	simulatePart    simulatePartFunc
+	measure         measureFunc                // runs a scenario on real Kafka
+	checkMeasurable func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
+	calibrate       calibrateFunc              // finds the local machine's hardware profile
+	measureHealthy  measureHealthyFunc         // measures a healthy cluster for a calibration
+	getenv          func(string) string
 }
 
-// A session is one execution of the program: what a subcommand may touch.
+// A session holds the streams, files and shared state that subcommands use during one execution of
+// the program.
 type session struct {
 	program
-	stdin  io.Reader
-	stdout *checkedWriter // the result
-	stderr *checkedWriter // progress and words
-	files  *files         // being written
-	stock  models.Stock   // what days have simulated for prices
-	rules  []string       // --alerts
-	full   bool           // --full: print all tables
+	stdin          io.Reader
+	stdout         *stickyErrorWriter // receives results
+	stderr         *stickyErrorWriter // receives progress and messages
+	files          *fileManager       // tracks input and output files
+	incidentCache  models.Cache       // incident impacts already sampled for the flow model
+	alertRuleFiles []string           // values of --alerts
+	printAllTables bool               // value of --full
 }
 
-// run carries out args and returns the exit code. The first interrupt ends ctx
-// for the subcommand, which then reports what it has; a second one ends all at
-// once, leaving no half-written file.
+// run executes the command line in args and returns the exit code. The first interrupt cancels the
+// subcommand's context, so that it reports its partial results. A second interrupt returns
+// immediately and leaves no half-written files.
 func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	// A closed pipe is an error to report and not a signal to die of.
+	// Ignore SIGPIPE, so that writing to a closed pipe returns an error instead of killing the
+	// process.
 	signal.Ignore(syscall.SIGPIPE)
-	ctx, again, stop := interruptible(ctx)
+	ctx, secondSignal, stop := watchSignals(ctx)
 	defer stop()
 
 	s := &session{
-		program: p, stdin: stdin, files: &files{extended: p.getenv("GITHUB_STEP_SUMMARY")},
-		stdout: &checkedWriter{to: stdout}, stderr: &checkedWriter{to: stderr},
+		program: p, stdin: stdin, files: &fileManager{appendOnlyPath: p.getenv("GITHUB_STEP_SUMMARY")},
+		stdout: &stickyErrorWriter{dest: stdout}, stderr: &stickyErrorWriter{dest: stderr},
 	}
-	s.files.say = s.say
-	s.files.redirected(stdin, stdout, stderr)
-	defer context.AfterFunc(ctx, s.files.hurry)()
+	s.files.logf = s.logf
+	s.files.protectStdStreams(stdin, stdout, stderr)
+	defer context.AfterFunc(ctx, s.files.disableSync)()
 	done := make(chan int, 1)
 	go func() { done <- s.execute(ctx, args) }()
 	select {
 	case code := <-done:
-		s.files.discard()
+		s.files.abortAll()
 		return code
-	case <-again:
-		s.files.discard()
+	case <-secondSignal:
+		s.files.abortAll()
 		return exitInterrupted
 	}
 }
 
-// execute runs the subcommand that args name and turns its error into words on
-// stderr and an exit code.
+// execute runs the subcommand named in args, prints any error to stderr and returns the exit code.
 func (s *session) execute(ctx context.Context, args []string) int {
 	err := bug.Catch(func() error {
 		root := s.rootCommand()
 		root.SetArgs(args)
 		return root.ExecuteContext(ctx)
 	})
-	if found, isBug := errors.AsType[*bug.Error](err); isBug {
-		s.reportBug(found, args)
-		return exitBroken
+	if bugErr, isBug := errors.AsType[*bug.Error](err); isBug {
+		s.reportBug(bugErr, args)
+		return exitRuntimeError
 	}
-	if lost := s.stdout.failure(); lost != nil {
-		s.say("kafkasim: cannot write the output: %v", lost)
-		return exitBroken
+	if writeErr := s.stdout.firstError(); writeErr != nil {
+		s.logf("kafkasim: cannot write the output: %v", writeErr)
+		return exitRuntimeError
 	}
 	if err == nil {
-		return exitDone
+		return exitOK
 	}
 	if text := err.Error(); text != "" {
-		s.say("kafkasim: %s", text)
+		s.logf("kafkasim: %s", text)
 	}
 	return exitCode(err)
 }
 
-// say writes a line of words to stderr, in which names of files and settings do nothing to a terminal. Where
-// stderr is gone there is nobody to tell.
-func (s *session) say(format string, args ...any) {
-	_, _ = io.WriteString(s.stderr, render.Printable(fmt.Sprintf(format, args...))+"\n")
+// logf writes one line to stderr. It neutralizes control characters, so that names of files and
+// settings cannot affect the terminal. Write errors are ignored, because they cannot be reported
+// anywhere.
+func (s *session) logf(format string, args ...any) {
+	_, _ = io.WriteString(s.stderr, render.SanitizeLines(fmt.Sprintf(format, args...))+"\n")
 }
 
-// print writes a text without colours to stdout, as say does.
+// print writes uncolored text to stdout, with control characters neutralized.
 func (s *session) print(text []byte) error {
-	_, err := io.WriteString(s.stdout, render.Printable(string(text)))
+	_, err := io.WriteString(s.stdout, render.SanitizeLines(string(text)))
 	return err
 }
 
-// rootCommand is kafkasim without a subcommand.
+// rootCommand builds the top-level kafkasim command with all its subcommands.
 func (s *session) rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kafkasim",
@@ -122,8 +124,8 @@ func (s *session) rootCommand() *cobra.Command {
 		SilenceUsage:               true,
 		DisableFlagsInUseLine:      true,
 		CompletionOptions:          cobra.CompletionOptions{HiddenDefaultCmd: true},
-		SuggestionsMinimumDistance: 2, // letters
-		Args:                       knownSubcommand,
+		SuggestionsMinimumDistance: 2, // edit distance in characters
+		Args:                       rejectUnknownSubcommand,
 		Version:                    version,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return cmd.Help()
@@ -133,27 +135,28 @@ func (s *session) rootCommand() *cobra.Command {
 	root.SetIn(s.stdin)
 	root.SetOut(s.stdout)
 	root.SetErr(s.stderr)
-	root.SetFlagErrorFunc(flagError)
+	root.SetFlagErrorFunc(rewriteFlagError)
 	root.AddCommand(
-		s.runCommand(), prompt(s.mergeCommand()), s.checkCommand(), s.alertsCommand(), prompt(s.boundsCommand()), s.compareCommand(), prompt(s.reportCommand()), s.measureCommand(), s.verifyCommand(),
-		s.calibrateCommand(), prompt(s.validateCommand()), prompt(s.settingsCommand()), s.listCommand(), s.showCommand(), s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
+		s.runCommand(), exitOnInterrupt(s.mergeCommand()), s.checkCommand(), s.alertsCommand(), exitOnInterrupt(s.boundsCommand()), s.compareCommand(), exitOnInterrupt(s.reportCommand()), s.measureCommand(), s.verifyCommand(),
+		s.calibrateCommand(), exitOnInterrupt(s.validateCommand()), exitOnInterrupt(s.settingsCommand()), s.listCommand(), s.showCommand(), s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
 		s.clientProcessCommand(),
 	)
-	root.SetGlobalNormalizationFunc(flagName)
-	s.complete(root)
-	fitHelp(root)
-	helpBeginsWith(root, "run", "compare", "list", "init")
+	root.SetGlobalNormalizationFunc(normalizeFlagName)
+	s.registerCompletions(root)
+	wrapHelp(root)
+	groupHelpCommands(root, "run", "compare", "list", "init")
 	return root
 }
 
-// knownSubcommand refuses what is no subcommand and names the nearest ones.
-func knownSubcommand(root *cobra.Command, args []string) error {
+// rejectUnknownSubcommand returns a usage error for an unknown subcommand, with suggestions for
+// similar ones.
+func rejectUnknownSubcommand(root *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	near := root.SuggestionsFor(args[0])
-	if len(near) > 0 {
-		return usage(fmt.Errorf("there is no command %q; did you mean %s?", args[0], strings.Join(near, " or ")))
+	suggestions := root.SuggestionsFor(args[0])
+	if len(suggestions) > 0 {
+		return usageError(fmt.Errorf("there is no command %q; did you mean %s?", args[0], strings.Join(suggestions, " or ")))
 	}
 	var all []string
 	for _, c := range root.Commands() {
@@ -161,20 +164,20 @@ func knownSubcommand(root *cobra.Command, args []string) error {
 			all = append(all, c.Name())
 		}
 	}
-	return usage(fmt.Errorf("there is no command %q; there are %s", args[0], strings.Join(all, ", ")))
+	return usageError(fmt.Errorf("there is no command %q; there are %s", args[0], strings.Join(all, ", ")))
 }
 
-// arguments checks that a subcommand has between least and most arguments; its
-// use line says what they are.
-func arguments(least, most int) cobra.PositionalArgs {
+// argCountBetween returns a validator that requires between minArgs and maxArgs positional
+// arguments. Its errors include the command's usage line.
+func argCountBetween(minArgs, maxArgs int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		switch {
-		case len(args) < least && strings.Contains(cmd.Use, "FILE|NAME"):
-			return usage(fmt.Errorf("%s needs a scenario: a file, or a name from `kafkasim list`; usage: %s", cmd.Name(), cmd.UseLine()))
-		case len(args) < least:
-			return usage(fmt.Errorf("missing argument; usage: %s", cmd.UseLine()))
-		case len(args) > most:
-			return usage(fmt.Errorf("unexpected argument %q; usage: %s", args[most], cmd.UseLine()))
+		case len(args) < minArgs && strings.Contains(cmd.Use, "FILE|NAME"):
+			return usageError(fmt.Errorf("%s needs a scenario: a file, or a name from `kafkasim list`; usage: %s", cmd.Name(), cmd.UseLine()))
+		case len(args) < minArgs:
+			return usageError(fmt.Errorf("missing argument; usage: %s", cmd.UseLine()))
+		case len(args) > maxArgs:
+			return usageError(fmt.Errorf("unexpected argument %q; usage: %s", args[maxArgs], cmd.UseLine()))
 		}
 		return nil
 	}

@@ -22,30 +22,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// outcome is what one execution of the program left behind.
-type outcome struct {
+// A commandResult holds the exit code and output of one execution of the program.
+type commandResult struct {
 	code           int
 	stdout, stderr string
 }
 
-// execute runs the program in this process with a simulator of the test's own.
-func execute(simulate models.Simulator, args ...string) outcome {
+// execute runs the program in this process with the given simulator.
+func execute(simulate models.Simulator, args ...string) commandResult {
 	var stdout, stderr bytes.Buffer
 	p := program{simulate: simulate, getenv: func(string) string { return "" }}
 	code := p.run(context.Background(), args, strings.NewReader(""), &stdout, &stderr)
-	return outcome{code, stdout.String(), stderr.String()}
+	return commandResult{code, stdout.String(), stderr.String()}
 }
 
-// interrupt sends this process what Ctrl-C sends.
-func interrupt(t *testing.T) {
+// sendInterrupt sends SIGINT to this process, as Ctrl-C does.
+func sendInterrupt(t *testing.T) {
 	t.Helper()
 	if err := syscall.Kill(os.Getpid(), syscall.SIGINT); err != nil {
 		t.Error(err)
 	}
 }
 
-// partial is a Set of n replications in which nothing was observed.
-func partial(spec *scenario.Spec, n int) *result.Set {
+// emptyPartialResult returns a result of n replications that has no metrics and is marked as
+// partial.
+func emptyPartialResult(spec *scenario.Spec, n int) *result.Set {
 	return &result.Set{
 		Header:       result.Header{Version: version, Origin: result.Simulated, Plane: "batch", Scenario: spec.Name},
 		Replications: n,
@@ -53,12 +54,12 @@ func partial(spec *scenario.Spec, n int) *result.Set {
 	}
 }
 
-func TestInterruptReportsWhatIsDone(t *testing.T) {
+func TestInterruptReportsFinishedRuns(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "result.json")
 	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		interrupt(t)
+		sendInterrupt(t)
 		<-ctx.Done()
-		return partial(spec, 2), ctx.Err()
+		return emptyPartialResult(spec, 2), ctx.Err()
 	}, "run", "leader-crash-acks-1", "--json", path)
 	if got.code != exitInterrupted {
 		t.Errorf("exit code %d, want %d", got.code, exitInterrupted)
@@ -70,41 +71,41 @@ func TestInterruptReportsWhatIsDone(t *testing.T) {
 		t.Errorf("the table does not say that it is partial:\n%s", got.stdout)
 	}
 	var file struct{ Partial bool }
-	if err := json.Unmarshal([]byte(content(t, path)), &file); err != nil || !file.Partial {
+	if err := json.Unmarshal([]byte(mustReadFile(t, path)), &file); err != nil || !file.Partial {
 		t.Errorf("the JSON does not say that it is partial: %v", err)
 	}
 }
 
-func TestInterruptBeforeAnythingIsDone(t *testing.T) {
+func TestInterruptBeforeFirstRunWritesNothing(t *testing.T) {
 	dir := t.TempDir()
 	got := execute(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
-		interrupt(t)
+		sendInterrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "run", "leader-crash-acks-1", "--json", filepath.Join(dir, "result.json"))
 	if got.code != exitInterrupted || got.stdout != "" {
 		t.Errorf("exit code %d, want %d; stdout %q", got.code, exitInterrupted, got.stdout)
 	}
-	if left := names(t, dir); len(left) != 0 {
+	if left := listDir(t, dir); len(left) != 0 {
 		t.Errorf("the folder holds %v, want nothing", left)
 	}
 }
 
-func TestSecondInterruptEndsAtOnce(t *testing.T) {
+func TestSecondInterruptExitsImmediately(t *testing.T) {
 	dir := t.TempDir()
 	release := make(chan struct{})
 	defer close(release)
 	got := execute(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
-		interrupt(t)
+		sendInterrupt(t)
 		<-ctx.Done()
-		interrupt(t)
-		<-release // deaf to its context
+		sendInterrupt(t)
+		<-release // block without checking the context
 		return nil, ctx.Err()
 	}, "run", "leader-crash-acks-1", "--json", filepath.Join(dir, "result.json"), "--quiet")
 	if got.code != exitInterrupted {
 		t.Errorf("exit code %d, want %d", got.code, exitInterrupted)
 	}
-	if left := names(t, dir); len(left) != 0 {
+	if left := listDir(t, dir); len(left) != 0 {
 		t.Errorf("the folder holds %v, want nothing", left)
 	}
 }
@@ -118,29 +119,29 @@ func TestFailedRunWritesNothing(t *testing.T) {
 	got := execute(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
 		return nil, errors.New("an invariant broke; replay it with: kafkasim run x")
 	}, "run", "leader-crash-acks-1", "--json", path, "--quiet")
-	if got.code != exitBroken || got.stdout != "" {
-		t.Errorf("exit code %d, want %d; stdout %q", got.code, exitBroken, got.stdout)
+	if got.code != exitRuntimeError || got.stdout != "" {
+		t.Errorf("exit code %d, want %d; stdout %q", got.code, exitRuntimeError, got.stdout)
 	}
 	if !strings.Contains(got.stderr, "replay it with") {
 		t.Errorf("stderr does not hold the error:\n%s", got.stderr)
 	}
-	if text, left := content(t, path), names(t, dir); text != "old" || len(left) != 1 {
+	if text, left := mustReadFile(t, path), listDir(t, dir); text != "old" || len(left) != 1 {
 		t.Errorf("the file holds %q among %v, want what it held, alone", text, left)
 	}
 }
 
-func TestPanicIsNoUsageError(t *testing.T) {
+func TestPanicExitsWithRuntimeErrorCode(t *testing.T) {
 	got := execute(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
 		panic("sim: scheduled in the past")
 	}, "run", "leader-crash-acks-1")
-	if got.code != exitBroken || !strings.Contains(got.stderr, "sim: scheduled in the past") {
-		t.Errorf("exit code %d, want %d; stderr:\n%s", got.code, exitBroken, got.stderr)
+	if got.code != exitRuntimeError || !strings.Contains(got.stderr, "sim: scheduled in the past") {
+		t.Errorf("exit code %d, want %d; stderr:\n%s", got.code, exitRuntimeError, got.stderr)
 	}
 }
 
 func TestPanicInAWorkerIsReportedAsABug(t *testing.T) {
 	simulate := func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-		options.Alerts = func(context.Context, *scrape.Run) ([]result.Alert, error) { panic("broken\nworker") }
+		options.EvaluateAlerts = func(context.Context, *scrape.Run) ([]result.Alert, error) { panic("broken\nworker") }
 		return models.Simulate(ctx, spec, options)
 	}
 	const secret = "producers.playback.config.ssl.key.password=hunter2"
@@ -152,8 +153,8 @@ func TestPanicInAWorkerIsReportedAsABug(t *testing.T) {
 		got := execute(simulate, args...)
 		want := regexp.MustCompile(`^kafkasim: this is a bug in kafkasim .*: broken worker \(kafkasim/program_test.go:\d+\)\n` +
 			`To reproduce it: KAFKASIM_DEBUG=1 kafkasim ` + command + ` leader-crash-acks-1 --quiet --set 'drain=5 s' '--set=\S+password=\*+'.*\n$`)
-		if got.code != exitBroken || !want.MatchString(got.stderr) {
-			t.Errorf("%s: exit code %d, want %d; stderr:\n%s", command, got.code, exitBroken, got.stderr)
+		if got.code != exitRuntimeError || !want.MatchString(got.stderr) {
+			t.Errorf("%s: exit code %d, want %d; stderr:\n%s", command, got.code, exitRuntimeError, got.stderr)
 		}
 	}
 }
@@ -201,7 +202,7 @@ func TestProgressIsPlainWithoutATerminal(t *testing.T) {
 		for i := range 20 {
 			o.Progress(i+1, 20)
 		}
-		return partial(spec, 20), nil
+		return emptyPartialResult(spec, 20), nil
 	}, "run", "leader-crash-acks-1")
 	if n := strings.Count(got.stderr, "\n"); n != 1 {
 		t.Errorf("%d lines of progress, want 1 for a short run:\n%s", n, got.stderr)
@@ -211,9 +212,9 @@ func TestProgressIsPlainWithoutATerminal(t *testing.T) {
 	}
 }
 
-// TestClosedPipe: whoever stops reading, as head does, has read enough. It runs a process of its own:
-// only there a closed stdout raises a signal.
-func TestClosedPipe(t *testing.T) {
+// A reader such as head may close the pipe early. The test starts a subprocess, because only a real
+// stdout raises SIGPIPE.
+func TestClosedStdoutPipeIsNotAnError(t *testing.T) {
 	t.Parallel()
 	reader, writer, err := os.Pipe()
 	if err != nil {
@@ -233,8 +234,9 @@ func TestClosedPipe(t *testing.T) {
 	}
 }
 
-// TestAClosedTerminalEndsARun as Ctrl-C does: what is done is reported.
-func TestAClosedTerminalEndsARun(t *testing.T) {
+// TestSIGHUPInterruptsRun checks that closing the terminal acts like Ctrl-C: the finished runs are
+// reported.
+func TestSIGHUPInterruptsRun(t *testing.T) {
 	if signal.Ignored(syscall.SIGHUP) {
 		t.Skip("whoever started the tests with nohup wants them to go on")
 	}
@@ -243,30 +245,29 @@ func TestAClosedTerminalEndsARun(t *testing.T) {
 			t.Error(err)
 		}
 		<-ctx.Done()
-		return partial(spec, 2), ctx.Err()
+		return emptyPartialResult(spec, 2), ctx.Err()
 	}, "run", "leader-crash-acks-1")
 	if got.code != exitInterrupted || !strings.Contains(got.stdout, "partial") {
 		t.Errorf("exit code %d, want %d; stdout:\n%s", got.code, exitInterrupted, got.stdout)
 	}
 }
 
-func TestTableIsShownThoughTheFileCannotBeWritten(t *testing.T) {
+func TestTableIsPrintedWhenJSONWriteFails(t *testing.T) {
 	if _, err := os.Stat("/dev/full"); err != nil {
 		t.Skip("no /dev/full here")
 	}
 	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		return partial(spec, 2), nil
+		return emptyPartialResult(spec, 2), nil
 	}, "run", "leader-crash-acks-1", "--json", "/dev/full", "--quiet")
-	if got.code != exitBroken || !strings.Contains(got.stderr, "cannot write /dev/full") {
-		t.Errorf("exit code %d, want %d; stderr %q", got.code, exitBroken, got.stderr)
+	if got.code != exitRuntimeError || !strings.Contains(got.stderr, "cannot write /dev/full") {
+		t.Errorf("exit code %d, want %d; stderr %q", got.code, exitRuntimeError, got.stderr)
 	}
 	if !strings.Contains(got.stdout, "leader-crash-acks-1") {
 		t.Errorf("the result is lost:\n%s", got.stdout)
 	}
 }
 
-// TestFullOutput does the same on a disk without space.
-func TestFullOutput(t *testing.T) {
+func TestStdoutOnFullDiskIsAnError(t *testing.T) {
 	t.Parallel()
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
 	if err != nil {
@@ -274,7 +275,7 @@ func TestFullOutput(t *testing.T) {
 	}
 	var stderr bytes.Buffer
 	code := run(t.Context(), []string{"metrics"}, strings.NewReader(""), full, &stderr)
-	if code != exitBroken || !strings.Contains(stderr.String(), "cannot write the output") {
+	if code != exitRuntimeError || !strings.Contains(stderr.String(), "cannot write the output") {
 		t.Errorf("exit code %d, stderr %q", code, stderr.String())
 	}
 	if err := full.Close(); err != nil && !errors.Is(err, io.ErrShortWrite) {
@@ -282,7 +283,7 @@ func TestFullOutput(t *testing.T) {
 	}
 }
 
-// TestHelpFitsANarrowTerminal: no line of any command's help is wider than 80 columns.
+// TestHelpFitsANarrowTerminal checks that no line of any command's help is wider than 80 columns.
 func TestHelpFitsANarrowTerminal(t *testing.T) {
 	names := []string{"kafkasim"}
 	for line := range strings.SplitSeq(execute(nil, "help").stdout, "\n") {

@@ -21,61 +21,63 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// A text is a scenario before it is parsed.
-type text struct {
-	name    string // what messages call it
-	source  []byte
-	read    parse.ReadFile      // files that it names; nil if it may name none
-	changes []scenario.Override // of values in source
-	rules   []scenario.Override // of --alerts
+// A scenarioText is the unparsed source of a scenario, together with the overrides to apply to it.
+type scenarioText struct {
+	name           string // the name shown in messages
+	source         []byte
+	readFile       parse.ReadFile      // reads referenced files; nil if none are allowed
+	overrides      []scenario.Override // replace values in source
+	alertOverrides []scenario.Override // add the rule files of --alerts
 }
 
-// text finds a scenario: a file, stdin for "-", or an embedded one by its name.
-func (s *session) text(name string) (text, error) {
+// readScenarioText reads a scenario from a file, from stdin if name is "-", or from the embedded
+// scenarios.
+func (s *session) readScenarioText(name string) (scenarioText, error) {
 	if name == "-" {
-		source, err := s.input(name, maxSource)
+		source, err := s.readInput(name, maxInputBytes)
 		if err == nil && isResult(source) {
-			err = usage(errors.New("stdin has a result, and no scenario; `kafkasim report -` shows it"))
+			err = usageError(errors.New("stdin has a result, and no scenario; `kafkasim report -` shows it"))
 		}
-		return text{name: "stdin", source: source}, err
+		return scenarioText{name: "stdin", source: source}, err
 	}
-	source, err := s.files.read(name, maxSource)
+	source, err := s.files.read(name, maxInputBytes)
 	if err == nil {
 		if isResult(source) {
-			return text{}, usage(fmt.Errorf("%s is a result, and no scenario; `kafkasim report %s` shows it", name, result.Quoted(name)))
+			return scenarioText{}, usageError(fmt.Errorf("%s is a result, and no scenario; `kafkasim report %s` shows it", name, result.ShellQuote(name)))
 		}
 		if filepath.Ext(name) == ".properties" || draft.IsManifest(source) {
-			return text{}, usage(fmt.Errorf("%s says how a cluster is set up, and is no scenario; `kafkasim init --from %s mine.yaml` writes one", name, result.Quoted(name)))
+			return scenarioText{}, usageError(fmt.Errorf("%s says how a cluster is set up, and is no scenario; `kafkasim init --from %s mine.yaml` writes one", name, result.ShellQuote(name)))
 		}
-		return text{name: name, source: source, read: s.filesBeside(name)}, nil
+		return scenarioText{name: name, source: source, readFile: s.relativeFileReader(name)}, nil
 	}
 	if info, _ := os.Stat(name); !errors.Is(err, fs.ErrNotExist) && (info == nil || !info.IsDir()) {
-		return text{}, fmt.Errorf("cannot read the scenario: %w", err)
+		return scenarioText{}, fmt.Errorf("cannot read the scenario: %w", err)
 	}
 	if embedded, found := scenarios.ByName(name); found {
-		return text{name: name, source: embedded.Source, read: s.filesBeside(name)}, nil
+		return scenarioText{name: name, source: embedded.Source, readFile: s.relativeFileReader(name)}, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return text{}, usage(fmt.Errorf("%s is a directory; name a scenario in it", name))
+		return scenarioText{}, usageError(fmt.Errorf("%s is a directory; name a scenario in it", name))
 	}
-	return text{}, noScenario("there is no file and no embedded scenario", name)
+	return scenarioText{}, unknownScenarioError("there is no file and no embedded scenario", name)
 }
 
-// noScenario is the error of a name that nothing has; it names the nearest one that is there.
-func noScenario(words, name string) error {
-	if near := scenarios.Nearest(name); near != "" {
-		return usage(fmt.Errorf("%s %s; did you mean %s?", words, name, near))
+// unknownScenarioError returns a usage error for a scenario that does not exist, and suggests the
+// most similar embedded name.
+func unknownScenarioError(message, name string) error {
+	if suggestion := scenarios.SuggestName(name); suggestion != "" {
+		return usageError(fmt.Errorf("%s %s; did you mean %s?", message, name, suggestion))
 	}
-	return usage(fmt.Errorf("%s %s; `kafkasim list` shows those that there are", words, name))
+	return usageError(fmt.Errorf("%s %s; `kafkasim list` shows those that there are", message, name))
 }
 
-// isResult reports whether a text is the JSON of a result, which has metrics, or of a part of one, which has
-// a checksum.
-func isResult(source []byte) bool { return hasKey(source, "metrics", "crc32") }
+// isResult reports whether source is the JSON of a result, which has a "metrics" key, or of a part
+// file, which has a checksum.
+func isResult(source []byte) bool { return hasTopLevelKey(source, "metrics", "crc32") }
 
-// hasKey reports whether a text is a JSON object with one of the keys, not counting those of the objects in it.
-func hasKey(source []byte, keys ...string) bool {
-	d := json.NewDecoder(bytes.NewReader(yamltree.Plain(source)))
+// hasTopLevelKey reports whether source is a JSON object that has one of the keys at its top level.
+func hasTopLevelKey(source []byte, keys ...string) bool {
+	d := json.NewDecoder(bytes.NewReader(yamltree.NormalizeText(source)))
 	if first, err := d.Token(); err != nil || first != json.Delim('{') {
 		return false
 	}
@@ -92,91 +94,92 @@ func hasKey(source []byte, keys ...string) bool {
 	return false
 }
 
-// parse parses the text and returns the Spec, or everything that keeps it from
-// being run.
-func (t text) parse() (*scenario.Spec, []scenario.Problem) {
-	spec, problems := parse.Scenario(t.name, t.source, parse.Options{Overrides: slices.Concat(t.changes, t.rules), ReadFile: t.read})
+// parse parses the scenario and returns its Spec and all problems that prevent it from being run.
+func (t scenarioText) parse() (*scenario.Spec, []scenario.Problem) {
+	spec, problems := parse.Scenario(t.name, t.source, parse.Options{Overrides: slices.Concat(t.overrides, t.alertOverrides), ReadFile: t.readFile})
 	if len(problems) == 0 {
-		problems = append(spec.Unrunnable(), ruleProblems(spec)...)
+		problems = append(spec.BlockingProblems(), alertRuleProblems(spec)...)
 	}
 	return spec, problems
 }
 
-// filesBeside reads files by their names relative to where path stands.
-func (s *session) filesBeside(path string) parse.ReadFile {
+// relativeFileReader returns a function that reads files, resolving relative names against the
+// directory of path.
+func (s *session) relativeFileReader(path string) parse.ReadFile {
 	return func(name string) ([]byte, error) {
 		if !filepath.IsAbs(name) {
 			name = filepath.Join(filepath.Dir(path), name)
 		}
-		return s.files.read(name, maxSource)
+		return s.files.read(name, maxInputBytes)
 	}
 }
 
-// input reads a file, or stdin for "-".
-func (s *session) input(name string, most int64) ([]byte, error) {
+// readInput reads at most maxBytes from the named file, or from stdin if name is "-".
+func (s *session) readInput(name string, maxBytes int64) ([]byte, error) {
 	if name == "-" {
-		return upTo(most, "stdin", s.stdin)
+		return readAtMost(maxBytes, "stdin", s.stdin)
 	}
-	return s.files.read(name, most)
+	return s.files.read(name, maxBytes)
 }
 
-// overrides parses the values of --set.
-func overrides(set []string) ([]scenario.Override, error) {
+// parseOverrides parses the PATH=VALUE arguments of --set.
+func parseOverrides(set []string) ([]scenario.Override, error) {
 	all := make([]scenario.Override, 0, len(set))
 	for _, assignment := range set {
 		override, err := parse.ParseOverride(assignment)
 		if err != nil {
-			return nil, usage(fmt.Errorf("--set %s: %w", assignment, err))
+			return nil, usageError(fmt.Errorf("--set %s: %w", assignment, err))
 		}
 		all = append(all, override)
 	}
 	return all, nil
 }
 
-// setFlag is --set of a subcommand.
-func setFlag(cmd *cobra.Command, set *[]string) {
+// addSetFlag registers the repeatable --set flag on cmd.
+func addSetFlag(cmd *cobra.Command, set *[]string) {
 	cmd.Flags().StringArrayVar(set, "set", nil, "give a key of the scenario another value, `PATH=VALUE`; repeatable")
 }
 
-// texts finds scenarios, all with the same changes.
-func (s *session) texts(names, set []string) ([]text, error) {
-	changes, err := overrides(set)
+// readScenarioTexts reads the named scenarios and attaches the --set overrides and --alerts files
+// to each.
+func (s *session) readScenarioTexts(names, set []string) ([]scenarioText, error) {
+	changes, err := parseOverrides(set)
 	if err != nil {
 		return nil, err
 	}
-	texts := make([]text, len(names))
+	texts := make([]scenarioText, len(names))
 	for i, name := range names {
-		if texts[i], err = s.text(name); err != nil {
+		if texts[i], err = s.readScenarioText(name); err != nil {
 			return nil, err
 		}
-		texts[i].changes = changes
-		texts[i] = s.withRules(texts[i])
+		texts[i].overrides = changes
+		texts[i] = s.withAlertRules(texts[i])
 	}
 	return texts, nil
 }
 
-// readScenarios finds and parses scenarios that are to be run.
+// readScenarios reads and parses the named scenarios, and checks that they can be run.
 func (s *session) readScenarios(names, set []string) ([]*scenario.Spec, error) {
-	texts, err := s.texts(names, set)
+	texts, err := s.readScenarioTexts(names, set)
 	if err != nil {
 		return nil, err
 	}
-	return s.parseAll(texts, text.parse)
+	return s.parseAll(texts, scenarioText.parse)
 }
 
-// parseAll parses every text in the way that is given, or prints all the problems of all
-// of them and ends the program.
-func (s *session) parseAll(texts []text, parseFunc func(text) (*scenario.Spec, []scenario.Problem)) ([]*scenario.Spec, error) {
+// parseAll parses every text with parseFunc. If any is invalid, it prints the problems of all of
+// them and returns an error with exitInvalid.
+func (s *session) parseAll(texts []scenarioText, parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem)) ([]*scenario.Spec, error) {
 	var specs []*scenario.Spec
-	var words strings.Builder
+	var messages strings.Builder
 	for _, t := range texts {
 		spec, problems := parseFunc(t)
-		words.WriteString(parse.RenderProblems(t.source, problems))
+		messages.WriteString(parse.RenderProblems(t.source, problems))
 		specs = append(specs, spec)
 	}
-	if words.Len() > 0 {
-		s.say("%s", strings.TrimRight(words.String(), "\n"))
-		return nil, ended(exitInvalid)
+	if messages.Len() > 0 {
+		s.logf("%s", strings.TrimRight(messages.String(), "\n"))
+		return nil, silentExit(exitInvalid)
 	}
 	return specs, nil
 }

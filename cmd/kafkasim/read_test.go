@@ -7,8 +7,8 @@ import (
 	"unicode/utf16"
 )
 
-// asUTF16 is text as Windows' editors save it.
-func asUTF16(text string) string {
+// encodeUTF16 encodes text as little-endian UTF-16 with a byte order mark, as Windows editors do.
+func encodeUTF16(text string) string {
 	out := []byte{0xff, 0xfe}
 	for _, unit := range utf16.Encode([]rune(text)) {
 		out = binary.LittleEndian.AppendUint16(out, unit)
@@ -16,8 +16,8 @@ func asUTF16(text string) string {
 	return string(out)
 }
 
-// TestWhatAFileIs is told by the keys at its top, however it is written.
-func TestWhatAFileIs(t *testing.T) {
+// Scenarios and results must be recognized regardless of their syntax and encoding.
+func TestFileTypeIsDetectedFromTopLevelKeys(t *testing.T) {
 	t.Parallel()
 	const yaml = "# Question: what?\nscenario: x\ncluster: {brokers: 3}\n"
 	for _, c := range []struct {
@@ -26,7 +26,7 @@ func TestWhatAFileIs(t *testing.T) {
 	}{
 		{"YAML", yaml, true, false},
 		{"YAML with a mark", "\ufeff" + yaml, true, false},
-		{"UTF-16", asUTF16(yaml), true, false},
+		{"UTF-16", encodeUTF16(yaml), true, false},
 		{"indented YAML", "  cluster: {brokers: 3}\n  scenario: x\n", true, false},
 		{"JSON with sorted keys", `{"cluster": {"brokers": 3}, "scenario": "x", "topics": [{"name": "metrics"}]}`, true, false},
 		{"JSON in lines", "{\n  \"cluster\": {\"brokers\": 3},\n  \"scenario\": \"x\"\n}", true, false},
@@ -49,10 +49,10 @@ func TestWhatAFileIs(t *testing.T) {
 	}
 }
 
-// TestNamesDoNothingToATerminal: those of files and of settings may hold what it would act upon.
-func TestNamesDoNothingToATerminal(t *testing.T) {
+// Names of files and settings may contain escape sequences, which must not reach the terminal.
+func TestOutputNeutralizesTerminalEscapes(t *testing.T) {
 	const name = "\x1b[2Jday.yaml"
-	folderOf(t, map[string]string{
+	chdirToTempDirWith(t, map[string]string{
 		name: smallScenario, "server.properties": "\\u001b[31mfoo=1\nmin.insync.replicas=2\n",
 		"refused.json": `{"status": "error", "error": "\u001b[31mbad"}`,
 	})
@@ -66,7 +66,7 @@ func TestNamesDoNothingToATerminal(t *testing.T) {
 		{"check", name},
 		{"compare", name, "--with", "refused.json"},
 	} {
-		got := execute(oneRun, args...)
+		got := execute(simulateEmptyResult, args...)
 		if strings.ContainsRune(got.stdout+got.stderr, '\x1b') {
 			t.Errorf("%q writes %q", args, got.stdout+got.stderr)
 		}

@@ -19,55 +19,57 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// clientCommand is the hidden subcommand that is one client of a measured run.
-const clientCommand = "client-process"
+// clientSubcommand is the name of the hidden subcommand that runs one client process of a
+// measurement.
+const clientSubcommand = "client-process"
 
 // measureKafka runs a scenario on real Kafka in containers.
-func measureKafka(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
-	options, err := o.toMeasure(ctx, spec)
+func measureKafka(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+	options, err := o.harnessOptions(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
 	return measure.Measure(ctx, spec, options)
 }
 
-// restPatience is how long a calibration waits for the machine to be at rest.
-const restPatience = time.Minute
+// idleWaitTimeout is how long a calibration waits for the machine to become idle.
+const idleWaitTimeout = time.Minute
 
-// measureHealthy runs a healthy scenario for a calibration.
-func measureHealthy(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (calibrate.Measurement, error) {
-	options, err := o.toMeasure(ctx, spec)
+// measureHealthy runs a fault-free scenario on real Kafka and returns the measurement for a
+// calibration.
+func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error) {
+	options, err := o.harnessOptions(ctx, spec)
 	if err != nil {
 		return calibrate.Measurement{}, err
 	}
-	if o.java && options.Image.Java != "" {
-		options.Java = calibrate.HealthyJava()
+	if o.includeJavaClients && options.Image.JavaClientImage != "" {
+		options.JavaSpec = calibrate.HealthyJavaScenario()
 	}
-	busy := calibrate.AwaitRest(ctx, restPatience)
-	set, read, err := measure.Healthy(ctx, spec, options)
-	direct := calibrate.Direct{Follows: read.Starts, ClientCPU: read.ClientCPU, JavaCPU: read.JavaCPU, Idle: read.Idle, Other: read.Other, GCEvery: read.Collections, GCPause: read.Pauses}
-	return calibrate.Measurement{Spec: spec, Set: set, Direct: direct, Busy: busy}, err
+	busy := calibrate.AwaitIdle(ctx, idleWaitTimeout)
+	set, readings, err := measure.MeasureHealthy(ctx, spec, options)
+	direct := calibrate.DirectReadings{TimeToFollow: readings.BrokerStartTimes, ClientCPU: readings.ClientCPU, JavaClientCPU: readings.JavaCPU, IdleCores: readings.IdleCores, OtherCores: readings.OverheadCores, GCInterval: readings.GCIntervals, GCPause: readings.GCPauses}
+	return calibrate.Measurement{Spec: spec, Set: set, Readings: direct, BackgroundLoad: busy}, err
 }
 
-// toMeasure finds the engine and the image for a scenario, or says why it cannot be
-// measured here.
-func (o *kafkaOptions) toMeasure(ctx context.Context, spec *scenario.Spec) (measure.Options, error) {
+// harnessOptions connects to the container engine, resolves the Kafka image and returns the options
+// for measuring spec. It returns an error if spec cannot be measured on this machine.
+func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Spec) (measure.Options, error) {
 	if err := measure.Check(spec); err != nil {
-		return measure.Options{}, &codedError{exitInvalid, err}
+		return measure.Options{}, &exitError{exitInvalid, err}
 	}
 	grid, err := models.Grid(spec)
 	if err != nil {
 		return measure.Options{}, err
 	}
-	words := o.engine
-	if words == nil {
-		words = o.log
+	engineLog := o.engineLog
+	if engineLog == nil {
+		engineLog = o.log
 	}
-	e, err := engine.Connect(ctx, words)
+	e, err := engine.Connect(ctx, engineLog)
 	if err != nil {
 		return measure.Options{}, err
 	}
-	from, err := image.Resolve(ctx, e.Client(), o.image, image.DefaultKafka(spec.Clusters[0].Version))
+	kafkaImage, err := image.Resolve(ctx, e.Client(), o.image, image.DefaultKafkaVersion(spec.Clusters[0].Version))
 	if err != nil {
 		return measure.Options{}, err
 	}
@@ -76,15 +78,15 @@ func (o *kafkaOptions) toMeasure(ctx context.Context, spec *scenario.Spec) (meas
 		return measure.Options{}, fmt.Errorf("find this program, which its client processes run: %w", err)
 	}
 	return measure.Options{
-		Engine: e, Image: from, Repetitions: o.repetitions, Again: o.again, Seed: o.seed, Version: version,
-		Command: []string{self, clientCommand}, Keep: o.keep, Grid: grid, Log: o.log,
+		Engine: e, Image: kafkaImage, Repetitions: o.repetitions, MaxRetries: o.maxRetries, Seed: o.seed, Version: version,
+		Command: []string{self, clientSubcommand}, RawDataDir: o.artifactDir, Grid: grid, Log: o.log,
 	}, nil
 }
 
-// measurable is nil, or why real Kafka cannot run a scenario here.
-func measurable(spec *scenario.Spec) error { return measure.Check(spec) }
+// checkMeasurable returns an error if spec cannot be run on real Kafka on this machine.
+func checkMeasurable(spec *scenario.Spec) error { return measure.Check(spec) }
 
-// beClient is one client of a measured run.
-func beClient(ctx context.Context, plan string, stdin io.Reader, stdout, stderr io.Writer) error {
+// runClientProcess runs one client process of a measurement, as described in the plan file.
+func runClientProcess(ctx context.Context, plan string, stdin io.Reader, stdout, stderr io.Writer) error {
 	return load.Main(ctx, plan, stdin, stdout, stderr)
 }

@@ -10,17 +10,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// errNoKafka: clusters are frozen and killed by signals that Windows does not have.
+// errNoKafka is returned on Windows, which lacks the signals used to pause and kill cluster
+// processes.
 var errNoKafka = errors.New("real Kafka is measured on Linux and macOS; simulations run here too")
 
-func measureKafka(context.Context, *scenario.Spec, kafkaOptions) (*result.Set, error) {
+func measureKafka(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
 	return nil, errNoKafka
 }
 
-func measureHealthy(context.Context, *scenario.Spec, kafkaOptions) (calibrate.Measurement, error) {
+func measureHealthy(context.Context, *scenario.Spec, realKafkaOptions) (calibrate.Measurement, error) {
 	return calibrate.Measurement{}, errNoKafka
 }
 
-func measurable(*scenario.Spec) error { return errNoKafka }
+func checkMeasurable(*scenario.Spec) error { return errNoKafka }
 
-func beClient(context.Context, string, io.Reader, io.Writer, io.Writer) error { return errNoKafka }
+func runClientProcess(context.Context, string, io.Reader, io.Writer, io.Writer) error {
+	return errNoKafka
+}

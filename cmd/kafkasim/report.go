@@ -10,19 +10,19 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// reportOptions are the flags of `kafkasim report`.
+// reportOptions holds the flags of `kafkasim report`.
 type reportOptions struct {
-	html     string // file, or ""
-	markdown string // file, "-" for stdout, or ""
-	png      string // directory, or ""
-	quiet    bool
+	htmlPath     string // "" for no HTML output
+	markdownPath string // "-" for stdout, "" for none
+	pngDir       string // "" for no PNG output
+	quiet        bool
 }
 
 func (s *session) reportCommand() *cobra.Command {
@@ -36,95 +36,96 @@ func (s *session) reportCommand() *cobra.Command {
 		Example: "  kafkasim run leader-crash-acks-1 --json result.json --quiet\n" +
 			"  kafkasim report result.json --html report.html --png figures\n" +
 			"  kafkasim report result.json --markdown - >> review.md",
-		Args: arguments(1, 1),
+		Args: argCountBetween(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return s.drawReport(args[0], &o)
+			return s.runReport(args[0], &o)
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.html, "html", "", "write one HTML page with figures to `FILE`")
-	flags.StringVar(&o.markdown, "markdown", "", "write Markdown to `FILE`, or to stdout if that is -")
-	flags.StringVar(&o.png, "png", "", "write the figures as PNG into `DIR`")
+	flags.StringVar(&o.htmlPath, "html", "", "write one HTML page with figures to `FILE`")
+	flags.StringVar(&o.markdownPath, "markdown", "", "write Markdown to `FILE`, or to stdout if that is -")
+	flags.StringVar(&o.pngDir, "png", "", "write the figures as PNG into `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	s.fullFlag(cmd)
+	s.addFullFlag(cmd)
 	return cmd
 }
 
-// A reportable is what a report can be drawn of: a result or a verification.
-type reportable struct {
+// reportRenderers holds the functions and figures that render a saved result or verification in
+// each format.
+type reportRenderers struct {
 	html, markdown func(io.Writer) error
 	terminal       func(io.Writer, render.TerminalOptions) error
 	figures        []figureFolder
 }
 
-// figureFolder are figures that stand in one directory.
+// A figureFolder is a group of figures that are written to one directory.
 type figureFolder struct {
-	name    string // below the one that was asked for; "" for itself
+	name    string // subdirectory of --png; "" for the directory itself
 	figures []*plot.Figure
 }
 
-// drawReport reads a file and draws it in every form that was asked for.
-func (s *session) drawReport(name string, o *reportOptions) error {
+// runReport reads a saved result or verification and renders it in every requested format.
+func (s *session) runReport(name string, o *reportOptions) error {
 	text, err := s.readResult(name)
 	if err != nil {
 		return err
 	}
-	r, err := s.readReportable(text)
+	r, err := s.parseSavedReport(text)
 	switch {
 	case err != nil && isScenario(text):
-		return fmt.Errorf("%s: this is not a result file but a scenario; `kafkasim run %s` runs it", name, result.Quoted(name))
+		return fmt.Errorf("%s: this is not a result file but a scenario; `kafkasim run %s` runs it", name, result.ShellQuote(name))
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	page := pageFlag{path: o.html}
-	if o.html == "-" {
-		return usage(errors.New("--html -: a page goes to a file; name it"))
+	page := reportFlag{path: o.htmlPath}
+	if o.htmlPath == "-" {
+		return usageError(errors.New("--html -: a page goes to a file; name it"))
 	}
-	if err := page.claim(s); err != nil {
+	if err := page.createFile(s); err != nil {
 		return err
 	}
-	markdown, err := s.files.create(o.markdown)
+	markdown, err := s.files.create(o.markdownPath)
 	if err != nil {
 		return err
 	}
-	unwritten := page.write(s, o.quiet, r.html)
+	writeErr := page.write(s, o.quiet, r.html)
 	if markdown != nil {
-		unwritten = errors.Join(unwritten, (&pageFlag{file: markdown}).write(s, o.quiet, r.markdown))
+		writeErr = errors.Join(writeErr, (&reportFlag{file: markdown}).write(s, o.quiet, r.markdown))
 	}
-	if o.png != "" {
-		unwritten = errors.Join(unwritten, s.writePNG(o, r))
+	if o.pngDir != "" {
+		writeErr = errors.Join(writeErr, s.writePNGFigures(o, r))
 	}
-	return errors.Join(unwritten, s.printReport(o, r))
+	return errors.Join(writeErr, s.printReport(o, r))
 }
 
-// writePNG writes the figures, those of each scenario of a verification into a
-// directory of its own.
-func (s *session) writePNG(o *reportOptions, r *reportable) error {
+// writePNGFigures writes the figures as PNG files. Each scenario of a verification gets its own
+// subdirectory.
+func (s *session) writePNGFigures(o *reportOptions, r *reportRenderers) error {
 	for _, folder := range r.figures {
-		dir := filepath.Join(o.png, fileName(folder.name))
-		if err := directory(dir); err != nil {
+		dir := filepath.Join(o.pngDir, sanitizeFileName(folder.name))
+		if err := makeOutputDir(dir); err != nil {
 			return err
 		}
-		if err := s.writeFigures(dir, folder.figures, png); err != nil {
+		if err := s.writeFigures(dir, folder.figures, formatPNG); err != nil {
 			return err
 		}
 		if !o.quiet {
-			s.say("figures: %d in %s", len(folder.figures), dir)
+			s.logf("figures: %d in %s", len(folder.figures), dir)
 		}
 	}
 	return nil
 }
 
-// printReport prints what goes to stdout: Markdown, or the tables where nothing was
-// asked for.
-func (s *session) printReport(o *reportOptions, r *reportable) error {
+// printReport writes Markdown to stdout for --markdown -, or the terminal tables if no output was
+// requested.
+func (s *session) printReport(o *reportOptions, r *reportRenderers) error {
 	var text bytes.Buffer
 	switch {
-	case o.markdown == "-":
+	case o.markdownPath == "-":
 		if err := r.markdown(&text); err != nil {
 			return err
 		}
-	case o.html == "" && o.markdown == "" && o.png == "":
+	case o.htmlPath == "" && o.markdownPath == "" && o.pngDir == "":
 		if err := r.terminal(&text, s.terminalOptions()); err != nil {
 			return err
 		}
@@ -133,18 +134,18 @@ func (s *session) printReport(o *reportOptions, r *reportable) error {
 	return err
 }
 
-// readResult reads a file, or stdin for "-".
+// readResult reads a saved result from the named file, or from stdin if name is "-".
 func (s *session) readResult(name string) ([]byte, error) {
-	text, err := s.input(name, anySize)
+	text, err := s.readInput(name, noSizeLimit)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the result: %w", err)
 	}
-	return yamltree.Plain(text), nil
+	return yamltree.NormalizeText(text), nil
 }
 
-// readReportable reads the JSON of a result, or that of a verification, which has
-// scenarios.
-func (s *session) readReportable(text []byte) (*reportable, error) {
+// parseSavedReport parses the JSON of a result or a verification and returns its renderers. A
+// verification is recognized by its "scenarios" key.
+func (s *session) parseSavedReport(text []byte) (*reportRenderers, error) {
 	var kind struct {
 		Scenarios json.RawMessage `json:"scenarios"`
 	}
@@ -153,28 +154,28 @@ func (s *session) readReportable(text []byte) (*reportable, error) {
 		if err != nil {
 			return nil, err
 		}
-		return reportVerification(v), nil
+		return verificationRenderers(v), nil
 	}
 	set, err := result.Read(bytes.NewReader(text))
 	if err != nil {
 		return nil, err
 	}
-	return &reportable{
-		html:     htmlOf(set),
-		markdown: func(w io.Writer) error { return render.Markdown(w, set) },
-		terminal: func(w io.Writer, _ render.TerminalOptions) error { return s.draw(w, set) },
+	return &reportRenderers{
+		html:     htmlWriter(set),
+		markdown: func(w io.Writer) error { return render.WriteMarkdown(w, set) },
+		terminal: func(w io.Writer, _ render.TerminalOptions) error { return s.renderResult(w, set) },
 		figures:  []figureFolder{{figures: render.ReportFigures(set)}},
 	}, nil
 }
 
-func reportVerification(v *verify.Verification) *reportable {
-	r := &reportable{
-		html:     func(w io.Writer) error { return render.VerificationHTML(w, v) },
-		markdown: func(w io.Writer) error { return render.VerificationMarkdown(w, v) },
-		terminal: func(w io.Writer, o render.TerminalOptions) error { return render.Verification(w, v, o) },
+func verificationRenderers(v *verify.Verification) *reportRenderers {
+	r := &reportRenderers{
+		html:     func(w io.Writer) error { return render.WriteVerificationHTML(w, v) },
+		markdown: func(w io.Writer) error { return render.WriteVerificationMarkdown(w, v) },
+		terminal: func(w io.Writer, o render.TerminalOptions) error { return render.WriteVerification(w, v, o) },
 	}
 	for i := range v.Scenarios {
-		r.figures = append(r.figures, figureFolder{v.Scenarios[i].Name, plot.Scenario(&v.Scenarios[i])})
+		r.figures = append(r.figures, figureFolder{v.Scenarios[i].Name, plot.VerificationFigures(&v.Scenarios[i])})
 	}
 	return r
 }

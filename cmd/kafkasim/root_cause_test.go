@@ -9,15 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// The first root cause that --explain prints is the summary's Why line, and the autoscaler's section repeats
-// the cause of the lag.
+// TestSummaryAndExplainAgree checks that the first root cause printed by --explain equals the
+// summary's Why line, and that the autoscaler's section repeats the cause of the lag.
 func TestSummaryAndExplainAgree(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	whyLine, rootCause := regexp.MustCompile(`\n  Why +(.*(?:\n {4,}.*)*)`), regexp.MustCompile(`\nRoot cause: (.*(?:\n  \S.*)*)`)
 	unwrapped := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for _, c := range []struct {
 		file, plane string
-		causes      int // 2 if the last section is that of an autoscaler
+		causes      int // root causes to compare; 2 if the output ends with an autoscaler section
 		long        bool
 	}{
 		{"autoscaler-at-maximum", "flow", 2, false},
@@ -34,7 +34,7 @@ func TestSummaryAndExplainAgree(t *testing.T) {
 		t.Run(c.file+"/"+c.plane, func(t *testing.T) {
 			t.Parallel()
 			if c.long {
-				effort.Long(t, "the other scenarios")
+				effort.SkipUnlessLong(t, "the other scenarios")
 			}
 			out := execute(models.Simulate, "run", "../../reports/explain/testdata/causes/"+c.file+".yaml", "--plane", c.plane, "--runs", "1", "--quiet", "--explain")
 			why, causes := whyLine.FindStringSubmatch(out.stdout), rootCause.FindAllStringSubmatch(out.stdout, -1)

@@ -22,20 +22,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// runOptions are the flags of `kafkasim run`.
+// runOptions holds the flags of `kafkasim run`.
 type runOptions struct {
-	set          []string
+	overrides    []string
 	seed         uint64
 	replications int
-	plane        string
+	model        string
 	part         partFlag
-	json         string // file, "-" for stdout, or ""
+	jsonPath     string // "-" for stdout, "" for none
 	metrics      metricsFlag
-	page         pageFlag
+	report       reportFlag
 	quiet        bool
 	years        yearsFlag
 	parallel     int
-	follow       followOptions
+	replay       replayOptions
 }
 
 func (s *session) runCommand() *cobra.Command {
@@ -48,195 +48,196 @@ func (s *session) runCommand() *cobra.Command {
 			"With --part several machines share the runs of one scenario; see `kafkasim help merge`.",
 		Example: "  kafkasim run leader-crash-acks-1\n" +
 			"  kafkasim run mine.yaml --set producers.playback.config.acks=all",
-		Args: arguments(1, math.MaxInt),
+		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("seed") {
-				o.set = append(o.set, "seed="+strconv.FormatUint(o.seed, 10))
+				o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 			}
 			if cmd.Flags().Changed("replications") {
 				if o.replications < 1 {
-					return usage(fmt.Errorf("--runs %d: at least 1 is needed", o.replications))
+					return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.replications))
 				}
-				o.set = append(o.set, "replications="+strconv.Itoa(o.replications))
+				o.overrides = append(o.overrides, "replications="+strconv.Itoa(o.replications))
 			}
 			return s.runScenarios(cmd.Context(), args, o)
 		},
 	}
-	setFlag(cmd, &o.set)
-	s.alertsFlag(cmd)
+	addSetFlag(cmd, &o.overrides)
+	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
 	flags.IntVar(&o.replications, "replications", 0, "how often the scenario is run, each time with other random numbers, a `NUMBER`, instead of the scenario's")
-	flags.StringVar(&o.json, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
-	o.part.add(cmd)
-	o.metrics.add(cmd)
-	o.page.add(cmd)
-	howFlags(cmd, &o.plane, &o.quiet)
-	o.years.add(cmd)
+	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
+	o.part.addFlags(cmd)
+	o.metrics.addFlags(cmd)
+	o.report.addFlags(cmd)
+	addSimulationFlags(cmd, &o.model, &o.quiet)
+	o.years.addFlags(cmd)
 	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
-	o.follow.flags(cmd)
-	s.fullFlag(cmd)
+	o.replay.addFlags(cmd)
+	s.addFullFlag(cmd)
 	return cmd
 }
 
-// check refuses flags that make no sense, before anything is read.
-func (o *runOptions) check(scenarioCount int) error {
-	switch o.plane {
+// validate returns a usage error if the flags are invalid. It is called before any scenario is
+// read.
+func (o *runOptions) validate(scenarioCount int) error {
+	switch o.model {
 	case "auto", "batch", "flow", "years":
 	default:
-		return usage(fmt.Errorf("--plane %s: there are auto, batch, flow and years", o.plane))
+		return usageError(fmt.Errorf("--plane %s: there are auto, batch, flow and years", o.model))
 	}
 	if o.parallel < 1 {
-		return usage(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
+		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
 	}
-	if o.json != "" && scenarioCount > 1 {
-		return usage(errors.New("--json holds the result of one scenario; run them one at a time"))
+	if o.jsonPath != "" && scenarioCount > 1 {
+		return usageError(errors.New("--json holds the result of one scenario; run them one at a time"))
 	}
-	if err := o.part.check(o); err != nil {
+	if err := o.part.validate(o); err != nil {
 		return err
 	}
-	return errors.Join(o.metrics.check(scenarioCount), o.page.check(scenarioCount))
+	return errors.Join(o.metrics.validate(scenarioCount), o.report.validate(scenarioCount))
 }
 
-// runScenarios reads all of them, then runs one after the other. Nothing runs
-// and nothing is written while one of them is invalid.
+// runScenarios reads all named scenarios and then runs them in order. If any is invalid, nothing is
+// run or written.
 func (s *session) runScenarios(ctx context.Context, names []string, o runOptions) error {
-	if err := errors.Join(o.check(len(names)), o.follow.check(names, o.json)); err != nil {
+	if err := errors.Join(o.validate(len(names)), o.replay.validate(names, o.jsonPath)); err != nil {
 		return err
 	}
 	var specs []*scenario.Spec
-	if err := promptly(ctx, func() (err error) {
-		specs, err = s.readScenarios(names, o.set)
+	if err := runInterruptibly(ctx, func() (err error) {
+		specs, err = s.readScenarios(names, o.overrides)
 		return err
 	}); err != nil {
 		return err
 	}
-	if err := o.years.over(specs); err != nil {
+	if err := o.years.applyToAll(specs); err != nil {
 		return err
 	}
-	if err := planes(specs, o.plane); err != nil {
+	if err := checkModelSupport(specs, o.model); err != nil {
 		return err
 	}
-	if o.part.given != "" {
+	if o.part.value != "" {
 		return s.runPart(ctx, specs[0], names[0], &o)
 	}
 	for _, spec := range specs {
-		if n := o.follow.replication; n > spec.Replications {
-			return usage(fmt.Errorf("--run %d: %s has %d", n, spec.Name, spec.Replications))
+		if n := o.replay.replication; n > spec.Replications {
+			return usageError(fmt.Errorf("--run %d: %s has %d", n, spec.Name, spec.Replications))
 		}
 	}
-	out, err := s.outputs(&o)
+	out, err := s.createRunOutputs(&o)
 	if err != nil {
 		return err
 	}
-	code := exitDone
+	code := exitOK
 	for i, spec := range specs {
-		if i > 0 && o.json != "-" {
+		if i > 0 && o.jsonPath != "-" {
 			if _, err := fmt.Fprintln(s.stdout); err != nil {
 				return err
 			}
 		}
-		judged, err := s.runScenario(ctx, spec, o, out)
+		scenarioCode, err := s.runScenario(ctx, spec, o, out)
 		if err != nil {
 			return err
 		}
-		code = max(code, judged) // done < inconclusive < failed
+		code = max(code, scenarioCode) // exitOK < exitInconclusive < exitFailed
 	}
-	return ended(code)
+	return silentExit(code)
 }
 
-// outputs are the files of a run; nil: none was asked for.
-type outputs struct{ json, trace *file }
+// runOutputs holds the output files of `kafkasim run`. A file is nil if it was not requested.
+type runOutputs struct{ json, trace *outputFile }
 
-// outputs begins the files that a run is to write: now, because nobody wants to hear
-// after a long run that it cannot be.
-func (s *session) outputs(o *runOptions) (out outputs, err error) {
-	if out.json, err = s.files.create(o.json); err != nil {
+// createRunOutputs creates the output files up front, so that an unwritable path is reported before
+// a long simulation.
+func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
+	if out.json, err = s.files.create(o.jsonPath); err != nil {
 		return out, err
 	}
-	if out.trace, err = s.files.create(o.follow.trace); err != nil {
+	if out.trace, err = s.files.create(o.replay.tracePath); err != nil {
 		return out, err
 	}
-	return out, errors.Join(o.metrics.claim(s), o.page.claim(s))
+	return out, errors.Join(o.metrics.createFile(s), o.report.createFile(s))
 }
 
-// runScenario runs and reports one, and returns what its objectives make of the
-// exit code. An interrupt is an error, after what has been done is reported.
-func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out outputs) (int, error) {
+// runScenario simulates one scenario, reports the result and returns the exit code for its
+// objectives. After an interrupt, it reports the finished runs and returns an error.
+func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
 	var replayer replay.Replayer
-	options := kafkasim.Options{Plane: o.plane, Workers: o.parallel, Replayer: &replayer}
-	set, runError := s.simulateWith(ctx, spec, options, s.watch(spec, o.quiet), nil)
+	options := kafkasim.Options{Plane: o.model, Workers: o.parallel, Replayer: &replayer}
+	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgress(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if runError != nil && !interrupted {
-		return exitBroken, runError
+		return exitRuntimeError, runError
 	}
 	if set == nil || set.Replications == 0 {
-		return exitInterrupted, interruptedBefore(spec)
+		return exitInterrupted, interruptedBeforeFirstRun(spec)
 	}
-	if err := promptly(ctx, func() error { return s.deliver(set, &o, out) }); err != nil {
-		return exitBroken, err
+	if err := runInterruptibly(ctx, func() error { return s.writeRunOutputs(set, &o, out) }); err != nil {
+		return exitRuntimeError, err
 	}
 	if interrupted {
-		return exitInterrupted, &codedError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %s", spec.Name, replications(set.Replications, spec.Replications))}
+		return exitInterrupted, &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %s", spec.Name, formatRunCount(set.Replications, spec.Replications))}
 	}
-	if o.follow.wanted() {
-		if err := promptly(ctx, func() error { return s.follow(ctx, &replayer, &o, out.trace) }); err != nil {
-			return exitBroken, err
+	if o.replay.isRequested() {
+		if err := runInterruptibly(ctx, func() error { return s.explainAndTrace(ctx, &replayer, &o, out.trace) }); err != nil {
+			return exitRuntimeError, err
 		}
 	}
 	return objectives.ExitCode(set.Objectives), nil
 }
 
-func interruptedBefore(spec *scenario.Spec) error {
-	return &codedError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run was done", spec.Name)}
+func interruptedBeforeFirstRun(spec *scenario.Spec) error {
+	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run was done", spec.Name)}
 }
 
-func (s *session) modelOptions(o *runOptions, p progress) models.Options {
-	return models.Options{Plane: o.plane, Workers: o.parallel, Version: version, Progress: p.update, Prices: p.prices, Stock: &s.stock}
+func (s *session) modelOptions(o *runOptions, p progressDisplay) models.Options {
+	return models.Options{Plane: o.model, Workers: o.parallel, Version: version, Progress: p.updateRuns, SamplingProgress: p.updateIncidents, Cache: &s.incidentCache}
 }
 
-// deliver writes a result in every form that was asked for.
-func (s *session) deliver(set *result.Set, o *runOptions, out outputs) error {
-	s.files.partial(set.Partial)
-	return errors.Join(s.report(set, o.json, out.json), o.metrics.write(set), o.page.write(s, o.quiet, htmlOf(set)))
+// writeRunOutputs writes a result in every requested format.
+func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs) error {
+	s.files.setPartial(set.Partial)
+	return errors.Join(s.writeResult(set, o.jsonPath, out.json), o.metrics.write(set), o.report.write(s, o.quiet, htmlWriter(set)))
 }
 
-// watch is progress as stderr can show it.
-func (s *session) watch(spec *scenario.Spec, quiet bool) progress {
+// newProgress returns a progress display for stderr: a bar on a terminal, plain lines otherwise,
+// and nothing if quiet is set.
+func (s *session) newProgress(spec *scenario.Spec, quiet bool) progressDisplay {
 	if quiet {
-		return silence()
+		return silentProgress()
 	}
-	if _, is := terminal(s.stderr.to); is {
-		return bar(s.stderr.to, spec.Name, spec.Replications)
+	if _, ok := terminalWidth(s.stderr.dest); ok {
+		return newProgressBar(s.stderr.dest, spec.Name, spec.Replications)
 	}
-	return s.lines(spec.Name, spec.Replications)
+	return s.newLineProgress(spec.Name, spec.Replications)
 }
 
-// draw writes the result as a person reads it.
-func (s *session) draw(to io.Writer, set *result.Set) error {
+// renderResult writes the result to w as text for the terminal.
+func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
-	quiet := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // no broker fault, scaling decision or diagnosis
-	if set.Origin == result.Simulated && !quiet {
-		options.More += " Root cause, step by step: kafkasim run --explain."
+	uneventful := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // no broker fault, scaling decision or diagnosis
+	if set.Origin == result.Simulated && !uneventful {
+		options.Footer += " Root cause, step by step: kafkasim run --explain."
 	}
-	return render.Terminal(to, set, options)
+	return render.WriteTerminal(w, set, options)
 }
 
-// report writes the result where it was asked for: the table to stdout, or the
-// JSON there instead, or the JSON to its file beside the table. Where one of them
-// cannot be written the other still is.
-func (s *session) report(set *result.Set, jsonTo string, file *file) error {
-	if jsonTo == "-" {
+// writeResult prints the result as a table, or as JSON if jsonPath is "-". It also writes the JSON
+// to file if that is not nil. A failure to write one output does not prevent the other.
+func (s *session) writeResult(set *result.Set, jsonPath string, file *outputFile) error {
+	if jsonPath == "-" {
 		return set.WriteJSON(s.stdout)
 	}
-	unwritten := make(chan error, 1)
-	go func() { // a large file needs the disk for longer than the table needs a processor
-		unwritten <- bug.Catch(func() error { return file.commitBy(set.WriteJSON) })
+	jsonErr := make(chan error, 1)
+	go func() { // write the JSON concurrently: a large file takes longer than the table
+		jsonErr <- bug.Catch(func() error { return file.commitWith(set.WriteJSON) })
 	}()
 	var table bytes.Buffer
-	if err := s.draw(&table, set); err != nil {
-		return errors.Join(<-unwritten, fmt.Errorf("draw the table: %w", err))
+	if err := s.renderResult(&table, set); err != nil {
+		return errors.Join(<-jsonErr, fmt.Errorf("draw the table: %w", err))
 	}
 	_, err := s.stdout.Write(table.Bytes())
-	return errors.Join(<-unwritten, err)
+	return errors.Join(<-jsonErr, err)
 }

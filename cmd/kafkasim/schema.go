@@ -17,7 +17,7 @@ func (s *session) schemaCommand() *cobra.Command {
 			"may stand there.",
 		Example: "  kafkasim schema faults.kind\n" +
 			"  kafkasim schema producers.config",
-		Args: arguments(0, 1),
+		Args: argCountBetween(0, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				_, err := s.stdout.Write(scenarios.Schema())
@@ -25,7 +25,7 @@ func (s *session) schemaCommand() *cobra.Command {
 			}
 			text, err := parse.Reference(args[0])
 			if err != nil {
-				return usage(err)
+				return usageError(err)
 			}
 			_, err = io.WriteString(s.stdout, text)
 			return err

@@ -23,39 +23,39 @@ func (s *session) settingsCommand() *cobra.Command {
 		Example: "  kafkasim settings mine.yaml\n" +
 			"  kafkasim settings mine.yaml producers.playback\n" +
 			"  kafkasim settings mine.yaml acks min.insync.replicas",
-		Args: arguments(1, math.MaxInt),
+		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return s.settings(args[0], args[1:], set, asJSON)
+			return s.runSettings(args[0], args[1:], set, asJSON)
 		},
 	}
-	setFlag(cmd, &set)
+	addSetFlag(cmd, &set)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }
 
-func (s *session) settings(name string, wanted, set []string, asJSON bool) error {
-	texts, err := s.texts([]string{name}, set)
+func (s *session) runSettings(name string, filters, set []string, asJSON bool) error {
+	texts, err := s.readScenarioTexts([]string{name}, set)
 	if err != nil {
 		return err
 	}
-	specs, err := s.parseAll(texts, func(t text) (*scenario.Spec, []scenario.Problem) {
-		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.changes, ReadFile: t.read}) // whether a plane can run it is not asked
+	specs, err := s.parseAll(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
+		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, ReadFile: t.readFile}) // the scenario need not be runnable by any model
 	})
 	if err != nil {
 		return err
 	}
-	all := specs[0].InEffect()
-	for _, w := range wanted {
+	all := specs[0].EffectiveSettings()
+	for _, w := range filters {
 		if len(settings.Select(all, []string{w})) == 0 {
-			return usage(fmt.Errorf("%s has no setting %s in effect, and nothing of this path; `kafkasim settings %s` lists all", name, w, name))
+			return usageError(fmt.Errorf("%s has no setting %s in effect, and nothing of this path; `kafkasim settings %s` lists all", name, w, name))
 		}
 	}
-	if len(wanted) > 0 {
-		all = settings.Select(all, wanted)
+	if len(filters) > 0 {
+		all = settings.Select(all, filters)
 	}
 	if !asJSON {
-		basis, _ := specs[0].Basis()
-		return s.print(settings.Text(specs[0].Name+": "+basis, all, len(wanted) == 0, s.width()))
+		basis, _ := specs[0].SummarizeSettingSources()
+		return s.print(settings.Text(specs[0].Name+": "+basis, all, len(filters) == 0, s.outputWidth()))
 	}
 	return s.printJSON(settings.Rows(all))
 }

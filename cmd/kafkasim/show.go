@@ -11,11 +11,11 @@ func (s *session) showCommand() *cobra.Command {
 		Use:     "show NAME",
 		Short:   "Print an embedded scenario with its comments",
 		Example: "  kafkasim show leader-crash-acks-1 > mine.yaml",
-		Args:    arguments(1, 1),
+		Args:    argCountBetween(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			embedded, found := scenarios.ByName(args[0])
 			if !found {
-				return noScenario("there is no embedded scenario", args[0])
+				return unknownScenarioError("there is no embedded scenario", args[0])
 			}
 			_, err := s.stdout.Write(embedded.Source)
 			return err

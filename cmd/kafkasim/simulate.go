@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// simulateWith calls kafkasim.Run with the session's simulator, incident cache and alert rules. It
-// shows p until the simulation ends, which is before the search for the root cause. If adjust is not
-// nil, it may change the options that the simulator receives.
-func (s *session) simulateWith(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progress, adjust func(*models.Options)) (*result.Set, error) {
-	end := sync.OnceFunc(p.end)
-	o.Progress, o.Alerts, o.Cache = p.update, loadAlerts, &s.stock
+// simulateWithProgress calls kafkasim.Run with the session's simulator, incident cache and alert
+// rules. It shows p until the simulation ends, which is before the search for the root cause. If
+// adjust is not nil, it may change the options that the simulator receives.
+func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
+	end := sync.OnceFunc(p.finish)
+	o.Progress, o.Alerts, o.Cache = p.updateRuns, loadAlerts, &s.incidentCache
 	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-		options.Prices = p.prices
+		options.SamplingProgress = p.updateIncidents
 		if adjust != nil {
 			adjust(&options)
 		}
@@ -30,10 +30,11 @@ func (s *session) simulateWith(ctx context.Context, spec *scenario.Spec, o kafka
 	return set, err
 }
 
-// evaluate is simulateWith for commands that need only the verdicts, and choose the number of runs
-// themselves. It ignores precision: and does not search for the root cause.
-func (s *session) evaluate(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progress, adjust func(*models.Options)) (*result.Set, error) {
+// simulateForVerdicts is simulateWithProgress for commands that need only the verdicts and choose
+// the number of runs themselves. It ignores the scenario's precision setting and does not search
+// for the root cause.
+func (s *session) simulateForVerdicts(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
 	fixed := *spec
 	fixed.Precision, o.SkipCause = nil, true
-	return s.simulateWith(ctx, &fixed, o, p, adjust)
+	return s.simulateWithProgress(ctx, &fixed, o, p, adjust)
 }

@@ -16,7 +16,7 @@ func TestRunCommandAndLibraryGiveTheSameJSON(t *testing.T) {
 		name, file string
 		set        []string
 		options    kafkasim.Options
-		key        string // must be in the JSON
+		key        string // must appear in the JSON result
 	}{
 		{"zero options", "orders.yaml", nil, kafkasim.Options{}, `"cures"`},
 		{"precision", "orders.yaml", []string{"replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}"}, kafkasim.Options{}, `"verdict"`},
@@ -24,7 +24,7 @@ func TestRunCommandAndLibraryGiveTheSameJSON(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			path := filepath.Join(root, "testdata", c.file)
+			path := filepath.Join(repoRoot, "testdata", c.file)
 			spec, err := kafkasim.Load(path, c.set...)
 			if err != nil {
 				t.Fatal(err)

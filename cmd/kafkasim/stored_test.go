@@ -16,67 +16,68 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// What version 0a38c7f wrote is format 1: testdata/format-1 has a file of each kind, and
-// the study of accuracy has its profiles and kept measurements. All of it opens, and
-// nothing of it is lost.
-const format1 = "testdata/format-1/"
+// format1Dir holds one file of each kind in format 1, as written by commit 0a38c7f. The accuracy
+// study holds profiles and measurements in the same format. All of them must remain readable
+// without loss.
+const format1Dir = "testdata/format-1/"
 
-// stored reads a file of format 1.
-func stored(t *testing.T, name string) string {
+// readFormat1File returns the contents of a file in format1Dir, decompressing it if necessary.
+func readFormat1File(t *testing.T, name string) string {
 	t.Helper()
-	text, err := (&session{files: &files{}}).readPacked(format1 + name)
+	text, err := (&session{files: &fileManager{}}).readPlainOrGzip(format1Dir + name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(text)
 }
 
-func TestStoredResultsOpen(t *testing.T) {
-	text := stored(t, "result.json")
+func TestStoredResultRoundTrips(t *testing.T) {
+	text := readFormat1File(t, "result.json")
 	set, err := result.Read(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	var again bytes.Buffer
-	if err := set.WriteJSON(&again); err != nil || again.String() != text {
+	var rewritten bytes.Buffer
+	if err := set.WriteJSON(&rewritten); err != nil || rewritten.String() != text {
 		t.Errorf("the result is another one once it is read and written (%v)", err)
 	}
 	path := filepath.Join(t.TempDir(), "result.json")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := execute(nil, "report", path); got.code != exitDone || !strings.Contains(got.stdout, "pass  max(produce.stall) < 20 s") {
+	if got := execute(nil, "report", path); got.code != exitOK || !strings.Contains(got.stdout, "pass  max(produce.stall) < 20 s") {
 		t.Errorf("report: exit code %d\n%s%s", got.code, got.stdout, got.stderr)
 	}
-	if got := execute(nil, "compare", path, path); got.code != exitDone {
+	if got := execute(nil, "compare", path, path); got.code != exitOK {
 		t.Errorf("compare: exit code %d\n%s", got.code, got.stderr)
 	}
 }
 
-func TestStoredVerificationsOpen(t *testing.T) {
-	text := stored(t, "verification.json")
+func TestStoredVerificationRoundTrips(t *testing.T) {
+	text := readFormat1File(t, "verification.json")
 	v, err := verify.Read(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	var again bytes.Buffer
-	if err := v.WriteJSON(&again); err != nil || again.String() != text {
+	var rewritten bytes.Buffer
+	if err := v.WriteJSON(&rewritten); err != nil || rewritten.String() != text {
 		t.Errorf("the verification is another one once it is read and written (%v)", err)
 	}
 }
 
-// TestStoredScenariosMeanWhatTheyMeant, but for franz-go's buffer, which v1.22 made larger.
-func TestStoredScenariosMeanWhatTheyMeant(t *testing.T) {
-	source := []byte(stored(t, "scenario.yaml"))
+// TestStoredScenarioKeepsItsHash parses a format 1 scenario with its former defaults, because
+// franz-go v1.22 increased the default buffer size.
+func TestStoredScenarioKeepsItsHash(t *testing.T) {
+	source := []byte(readFormat1File(t, "scenario.yaml"))
 	spec, problems := scenarios.Parse("scenario.yaml", source, nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	spec, problems = scenarios.Parse("scenario.yaml", source, spec.FormerDefaults())
+	spec, problems = scenarios.Parse("scenario.yaml", source, spec.LegacyDefaultOverrides())
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := result.Read(strings.NewReader(stored(t, "result.json")))
+	set, err := result.Read(strings.NewReader(readFormat1File(t, "result.json")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,34 +86,34 @@ func TestStoredScenariosMeanWhatTheyMeant(t *testing.T) {
 	}
 }
 
-// TestKeptMeasurementsOpen: whatever the study measured of a scenario that is still the
-// same can be predicted again.
-func TestKeptMeasurementsOpen(t *testing.T) {
+// TestSavedMeasurementsMatchTheirScenarios checks that each measurement in the accuracy study still
+// matches its embedded scenario, so that it can be verified again.
+func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 	paths, err := filepath.Glob("../../reports/studies/accuracy/*/*/measured.json.gz")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no measurements: %v", err)
 	}
-	for _, path := range paths[:effort.Choose(5, len(paths), len(paths))] {
+	for _, path := range paths[:effort.ByTestMode(5, len(paths), len(paths))] {
 		name := filepath.Base(filepath.Dir(path))
 		if strings.Contains(path, "2026-12-01-sitting-1/restart-after-sigkill/") {
-			continue // the scenario is another one than format 1 had as well
+			continue // this scenario had already changed by format 1
 		}
 		embedded, ok := scenarios.ByName(name)
 		if !ok {
 			t.Errorf("%s: there is no such scenario", path)
 			continue
 		}
-		if _, _, err := (&session{files: &files{}}).kept(strings.TrimSuffix(path, ".gz"), text{name: name, source: embedded.Source}); err != nil {
+		if _, _, err := (&session{files: &fileManager{}}).readSavedMeasurement(strings.TrimSuffix(path, ".gz"), scenarioText{name: name, source: embedded.Source}); err != nil {
 			t.Error(err)
 		}
 	}
 }
 
-// TestAStoredBaselineOpens: what a pull request was checked against is still a scenario, with the
-// settings that it read.
-func TestAStoredBaselineOpens(t *testing.T) {
+// TestStoredBaselineCanBeParsed checks that an old baseline file still yields its scenario,
+// including the settings that the scenario read from other files.
+func TestStoredBaselineCanBeParsed(t *testing.T) {
 	t.Parallel()
-	b, err := gate.Read([]byte(content(t, "testdata/baseline-1.yaml")))
+	b, err := gate.Read([]byte(mustReadFile(t, "testdata/baseline-1.yaml")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +121,7 @@ func TestAStoredBaselineOpens(t *testing.T) {
 	if entry == nil || len(entry.Guarantees) == 0 || entry.Figures["produce.stall"] == "" {
 		t.Fatalf("the entry came back as %+v", entry)
 	}
-	spec, err := specOf(entry)
+	spec, err := baselineEntrySpec(entry)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,10 +130,11 @@ func TestAStoredBaselineOpens(t *testing.T) {
 	}
 }
 
-// TestAStoredPartMerges: counts, a distribution, time lines and warnings are those that it was written with.
-func TestAStoredPartMerges(t *testing.T) {
+// TestStoredPartMergesToSameResult checks that an old part file still yields the counts,
+// distribution, time series and warnings that it was written with.
+func TestStoredPartMergesToSameResult(t *testing.T) {
 	got := execute(nil, "merge", "testdata/part-1.json", "--json", "-")
-	if got.code != exitInconclusive { // two runs cannot settle an objective
+	if got.code != exitInconclusive { // two runs are too few to decide an objective
 		t.Fatalf("exit code %d\n%s", got.code, got.stderr)
 	}
 	set, err := result.Read(strings.NewReader(got.stdout))
@@ -147,7 +149,7 @@ func TestAStoredPartMerges(t *testing.T) {
 	if want := []float64{9.038749681, 8.322143564}; !slices.Equal(latency.Column("max"), want) {
 		t.Errorf("the greatest produce.latency is %v, and was %v", latency.Column("max"), want)
 	}
-	if lag, found := set.SeriesNamed("lag.records{group=readers}"); !found || len(lag.Mean) != 221 {
+	if lag, found := set.SeriesByName("lag.records{group=readers}"); !found || len(lag.Mean) != 221 {
 		t.Error("the time line of the lag is not what it was")
 	}
 	if len(set.Warnings) != 1 || len(set.Guarantees) == 0 || !slices.Equal(set.Fingerprints, []uint64{0x58ef3898051cad5d, 0x6461e6bb7c12dad4}) {

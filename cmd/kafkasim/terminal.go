@@ -14,123 +14,130 @@ import (
 	"golang.org/x/term"
 )
 
-// plainWidth is the width of tables that no terminal shows, so that the same
+// defaultOutputWidth is the width of tables when stdout is not a terminal. It is fixed so that a
 // command writes the same text everywhere.
-const plainWidth = 100
+const defaultOutputWidth = 100
 
-// terminal reports whether w is one, and how many columns it has.
-func terminal(w io.Writer) (columns int, is bool) {
+// terminalWidth returns the number of columns of w, and reports whether w is a terminal.
+func terminalWidth(w io.Writer) (columns int, ok bool) {
 	f, isFile := w.(*os.File)
 	if !isFile || !term.IsTerminal(int(f.Fd())) {
 		return 0, false
 	}
 	columns, _, err := term.GetSize(int(f.Fd()))
 	if err != nil || columns <= 0 {
-		columns = plainWidth
+		columns = defaultOutputWidth
 	}
 	return columns, true
 }
 
-// width is how many columns the result may take: COLUMNS where that is given,
-// else the terminal's, else plainWidth.
-func (s *session) width() int {
+// outputWidth returns the number of columns available for output: $COLUMNS if set, else the
+// terminal's width, else defaultOutputWidth.
+func (s *session) outputWidth() int {
 	if columns, err := strconv.Atoi(s.getenv("COLUMNS")); err == nil && columns > 0 {
 		return columns
 	}
-	if columns, is := terminal(s.stdout.to); is {
+	if columns, ok := terminalWidth(s.stdout.dest); ok {
 		return columns
 	}
-	return plainWidth
+	return defaultOutputWidth
 }
 
-// coloured reports whether the result may have colour (https://no-color.org).
-func (s *session) coloured() bool {
-	_, is := terminal(s.stdout.to)
-	return is && s.getenv("NO_COLOR") == "" && s.getenv("TERM") != "dumb"
+// shouldUseColour reports whether stdout is a terminal that accepts colored output (see
+// https://no-color.org).
+func (s *session) shouldUseColour() bool {
+	_, ok := terminalWidth(s.stdout.dest)
+	return ok && s.getenv("NO_COLOR") == "" && s.getenv("TERM") != "dumb"
 }
 
-// progress shows on stderr how far a run is.
-type progress struct {
-	update func(done, total int)
-	prices func(what string, done, total int) // incidents that a day asks the truth model for
-	end    func()                             // after the last update, finished or not
+// A progressDisplay shows the progress of a simulation on stderr.
+type progressDisplay struct {
+	updateRuns      func(done, total int)
+	updateIncidents func(subject string, done, total int) // incidents that the flow model samples with the batch model
+	finish          func()                                // called after the last update, even if the run is incomplete
 }
 
-// silence is progress that nobody sees.
-func silence() progress {
-	return progress{update: func(int, int) {}, prices: func(string, int, int) {}, end: func() {}}
+// silentProgress returns a progressDisplay that shows nothing.
+func silentProgress() progressDisplay {
+	return progressDisplay{updateRuns: func(int, int) {}, updateIncidents: func(string, int, int) {}, finish: func() {}}
 }
 
-// bar is progress as a bar, for a terminal; it goes away at the end.
-func bar(w io.Writer, name string, total int) progress {
+// newProgressBar returns a progressDisplay that draws a bar on a terminal and removes it at the
+// end.
+func newProgressBar(w io.Writer, name string, total int) progressDisplay {
 	container := mpb.New(mpb.WithOutput(w), mpb.WithWidth(40))
 	var incidents atomic.Value
 	incidents.Store("")
-	shown := container.New(int64(total), mpb.BarStyle(), mpb.BarRemoveOnComplete(),
+	bar := container.New(int64(total), mpb.BarStyle(), mpb.BarRemoveOnComplete(),
 		mpb.PrependDecorators(decor.Name(name+" ")),
 		mpb.AppendDecorators(decor.CountersNoUnit("%d of %d runs"), decor.Any(func(decor.Statistics) string {
 			return incidents.Load().(string)
 		})))
-	return progress{
-		update: func(done, total int) {
-			shown.SetTotal(int64(total), false)
-			shown.SetCurrent(int64(done))
+	return progressDisplay{
+		updateRuns: func(done, total int) {
+			bar.SetTotal(int64(total), false)
+			bar.SetCurrent(int64(done))
 			incidents.Store("")
 		},
-		prices: func(what string, done, total int) { incidents.Store(", " + priceWords(what, done, total)) },
-		end: func() {
-			shown.Abort(true)
+		updateIncidents: func(subject string, done, total int) {
+			incidents.Store(", " + formatIncidentProgress(subject, done, total))
+		},
+		finish: func() {
+			bar.Abort(true)
 			container.Wait()
 		},
 	}
 }
 
-// lineEvery is the time between two lines of progress where there is no terminal.
-const lineEvery = 10 * time.Second
+// progressLineInterval is the minimum time between two progress lines when stderr is not a
+// terminal.
+const progressLineInterval = 10 * time.Second
 
-// lines is progress as plain lines, few enough for a log.
-func (s *session) lines(name string, total int) progress {
-	begun := time.Now()
-	last := begun
+// newLineProgress returns a progressDisplay that prints plain lines, rarely enough to suit a log
+// file.
+func (s *session) newLineProgress(name string, total int) progressDisplay {
+	start := time.Now()
+	last := start
 	done := 0
-	var telling sync.Mutex // prices and replications come from different goroutines
-	return progress{
-		prices: func(what string, done, total int) {
-			telling.Lock()
-			defer telling.Unlock()
-			if now := time.Now(); now.Sub(last) >= lineEvery {
+	var mu sync.Mutex // incident and run updates come from different goroutines
+	return progressDisplay{
+		updateIncidents: func(subject string, done, total int) {
+			mu.Lock()
+			defer mu.Unlock()
+			if now := time.Now(); now.Sub(last) >= progressLineInterval {
 				last = now
-				s.say("%s: %s", name, priceWords(what, done, total))
+				s.logf("%s: %s", name, formatIncidentProgress(subject, done, total))
 			}
 		},
-		update: func(d, t int) {
-			telling.Lock()
-			defer telling.Unlock()
+		updateRuns: func(d, t int) {
+			mu.Lock()
+			defer mu.Unlock()
 			done, total = d, t
-			if now := time.Now(); now.Sub(last) >= lineEvery {
+			if now := time.Now(); now.Sub(last) >= progressLineInterval {
 				last = now
-				s.say("%s: %s so far", name, replications(done, total))
+				s.logf("%s: %s so far", name, formatRunCount(done, total))
 			}
 		},
-		end: func() {
+		finish: func() {
 			if done == 0 {
-				return // the error says why
+				return // no run finished; the caller reports the error
 			}
-			s.say("%s: %s in %.1f s", name, replications(done, total), time.Since(begun).Seconds())
+			s.logf("%s: %s in %.1f s", name, formatRunCount(done, total), time.Since(start).Seconds())
 		},
 	}
 }
 
-// priceWords say what is simulated, and where that is known, how much of it is done.
-func priceWords(what string, done, total int) string {
+// formatIncidentProgress describes the incidents being simulated, and how many are done if the
+// total is known.
+func formatIncidentProgress(subject string, done, total int) string {
 	if total == 0 {
-		return "simulating " + what
+		return "simulating " + subject
 	}
-	return fmt.Sprintf("simulating %s, %d of %d", what, done, total)
+	return fmt.Sprintf("simulating %s, %d of %d", subject, done, total)
 }
 
-// replications says how many of how many.
-func replications(done, total int) string {
+// formatRunCount returns a phrase such as "3 of 10 runs".
+func formatRunCount(done, total int) string {
 	if total == 1 {
 		return fmt.Sprintf("%d of 1 run", done)
 	}

@@ -17,8 +17,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// validity is what `kafkasim validate --json` says of one file.
-type validity struct {
+// A validationResult is the output of `kafkasim validate --json` for one file.
+type validationResult struct {
 	File     string        `json:"file"`
 	Valid    bool          `json:"valid"`
 	Problems []jsonProblem `json:"problems"`
@@ -31,8 +31,9 @@ type jsonProblem struct {
 	Message string `json:"message"`
 }
 
-// jsonProblems is never null.
-func jsonProblems(problems []scenario.Problem) []jsonProblem {
+// toJSONProblems converts problems to their JSON form. The result is never nil, so it is encoded as
+// [] rather than null.
+func toJSONProblems(problems []scenario.Problem) []jsonProblem {
 	out := make([]jsonProblem, len(problems))
 	for i, p := range problems {
 		out[i] = jsonProblem{p.Line, p.Column, p.Message}
@@ -40,7 +41,7 @@ func jsonProblems(problems []scenario.Problem) []jsonProblem {
 	return out
 }
 
-// asWarnings says of each problem that it keeps nothing from being run.
+// asWarnings returns a copy of problems with "warning: " prefixed to each message.
 func asWarnings(problems []scenario.Problem) []scenario.Problem {
 	out := slices.Clone(problems)
 	for i := range out {
@@ -49,7 +50,7 @@ func asWarnings(problems []scenario.Problem) []scenario.Problem {
 	return out
 }
 
-func doubtsFirst(a, b scenario.Problem) int {
+func compareLikelyMistakesFirst(a, b scenario.Problem) int {
 	switch {
 	case a.Doubt == b.Doubt:
 		return 0
@@ -66,40 +67,40 @@ func (s *session) validateCommand() *cobra.Command {
 		Use:   "validate FILE|NAME...",
 		Short: "Say what is wrong with scenarios, or that nothing is",
 		Long:  "Say everything that is wrong with scenarios, each problem with its line, or that they are valid.\nThe exit code is 104 if one is not; a warning of what is hardly meant changes nothing.",
-		Args:  arguments(1, math.MaxInt),
+		Args:  argCountBetween(1, math.MaxInt),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return s.validate(args, set, asJSON)
+			return s.runValidate(args, set, asJSON)
 		},
 	}
-	setFlag(cmd, &set)
+	addSetFlag(cmd, &set)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }
 
-// validate judges every file, whatever is wrong with those before it.
-func (s *session) validate(names, set []string, asJSON bool) error {
-	changes, err := overrides(set)
+// runValidate validates every named scenario, and continues after an invalid one.
+func (s *session) runValidate(names, set []string, asJSON bool) error {
+	changes, err := parseOverrides(set)
 	if err != nil {
 		return err
 	}
-	code := exitDone
-	all := make([]validity, 0, len(names))
+	code := exitOK
+	all := make([]validationResult, 0, len(names))
 	for _, name := range names {
-		t, err := s.text(name)
+		t, err := s.readScenarioText(name)
 		if err != nil {
 			return err
 		}
-		t.changes = changes
+		t.overrides = changes
 		spec, problems := t.parse()
 		var warnings []scenario.Problem
 		if spec != nil {
 			warnings = slices.Clone(spec.Warnings)
-			slices.SortStableFunc(warnings, doubtsFirst)
+			slices.SortStableFunc(warnings, compareLikelyMistakesFirst)
 		}
 		if len(problems) == 0 {
-			problems = unrunnable(spec)
+			problems = runnabilityProblems(spec)
 		}
-		v := validity{File: name, Valid: len(problems) == 0, Problems: jsonProblems(problems), Warnings: jsonProblems(warnings)}
+		v := validationResult{File: name, Valid: len(problems) == 0, Problems: toJSONProblems(problems), Warnings: toJSONProblems(warnings)}
 		all = append(all, v)
 		if !v.Valid {
 			code = exitInvalid
@@ -107,11 +108,11 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 		if asJSON {
 			continue
 		}
-		words := s.wrapOnTerminal(parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
+		output := s.wrapOnTerminal(parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
 		if v.Valid {
-			words += name + ": valid\n" + podLines(spec)
+			output += name + ": valid\n" + formatPodCounts(spec)
 		}
-		if err := s.print([]byte(words)); err != nil {
+		if err := s.print([]byte(output)); err != nil {
 			return err
 		}
 	}
@@ -120,15 +121,16 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 			return err
 		}
 	}
-	return ended(code)
+	return silentExit(code)
 }
 
-// wrapOnTerminal wraps rendered problems for people. Scripts and editors get one line per message.
+// wrapOnTerminal wraps rendered problems if stdout is a terminal. Scripts and editors get one line
+// per message.
 func (s *session) wrapOnTerminal(text string) string {
-	if _, is := terminal(s.stdout.to); !is {
+	if _, ok := terminalWidth(s.stdout.dest); !ok {
 		return text
 	}
-	return wrapMessages(text, s.width())
+	return wrapMessages(text, s.outputWidth())
 }
 
 // wrapMessages breaks the messages of rendered problems between words and indents their continuation lines, so that
@@ -159,16 +161,17 @@ func wrapMessages(text string, width int) string {
 	return out.String()
 }
 
-// unrunnable is why `run` would refuse a scenario in which each part is right.
-func unrunnable(spec *scenario.Spec) []scenario.Problem {
-	_, err := models.ChoosePlane(spec, "auto")
+// runnabilityProblems returns the reason why `kafkasim run` would reject a scenario that parses
+// without errors: no model supports it, or its alert rules cannot be loaded.
+func runnabilityProblems(spec *scenario.Spec) []scenario.Problem {
+	_, err := models.ChooseModel(spec, "auto")
 	if err == nil && len(spec.Alerts) > 0 {
 		_, err = alerts.Load(spec, "auto")
 	}
 	if err == nil {
 		return nil
 	}
-	if p, placed := errors.AsType[scenario.Problem](err); placed {
+	if p, hasPosition := errors.AsType[scenario.Problem](err); hasPosition {
 		return []scenario.Problem{p}
 	}
 	return []scenario.Problem{{Message: err.Error()}}
@@ -184,16 +187,17 @@ func (s *session) printJSON(v any) error {
 	return err
 }
 
-// podLines lists the size of each group whose pods run several consumers.
-func podLines(spec *scenario.Spec) string {
+// formatPodCounts returns one line with the size of each consumer group whose pods run several
+// consumers.
+func formatPodCounts(spec *scenario.Spec) string {
 	var lines strings.Builder
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Concurrency > 1 {
-			least := g.Pods()
+			minPods := g.InitialPods()
 			if g.Autoscaler != nil {
-				least = g.Autoscaler.Min
+				minPods = g.Autoscaler.Min
 			}
-			fmt.Fprintf(&lines, "  group %s: concurrency %d, %s\n", g.Name, g.Concurrency, scenario.GroupSize(least, g.MostPods(), g.Concurrency))
+			fmt.Fprintf(&lines, "  group %s: concurrency %d, %s\n", g.Name, g.Concurrency, scenario.FormatGroupSize(minPods, g.MaxPods(), g.Concurrency))
 		}
 	}
 	return lines.String()

@@ -22,37 +22,38 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// verifyOptions are the flags of `kafkasim verify`.
+// verifyOptions holds the flags of `kafkasim verify`.
 type verifyOptions struct {
-	set          []string
-	suite        string // "short", "all", or "" for those that are named
-	seed         uint64
-	repetitions  int
-	again        int
-	replications int
-	image        string
-	hardware     string
-	measured     string // directory that --keep wrote, or ""
-	pooled       string // the coverage that everything together is judged by, in percent; "" judges single rows too
-	json         string // file, "-" for stdout, or ""
-	page         pageFlag
-	plots        string // directory, or ""
-	keep         string // directory, or ""
-	quiet        bool
-	parallel     int
+	overrides       []string
+	suite           string // "short", "java" or "all"; "" to verify the named scenarios
+	seed            uint64
+	repetitions     int
+	maxRetries      int
+	replications    int
+	image           string
+	hardwareProfile string
+	measuredDir     string // directory written by --keep; "" to measure now
+	pooledCoverage  string // required overall coverage in percent; "" also evaluates each metric
+	jsonPath        string // "-" for stdout, "" for none
+	report          reportFlag
+	plotDir         string // "" for no plots
+	artifactDir     string // "" to discard raw results
+	quiet           bool
+	parallel        int
 }
 
-// What a verification does unless told otherwise. Two repetitions are the least that
-// there is a verdict for, and are over within five minutes. With 250 replications two
-// repetitions beyond all of them have a P of 6e-5, small enough to fail among the 150
-// rows that five scenarios have; with 160 it is 1.5e-4, enough among the 60 of one. 40
-// draws of a profile are enough for an interval of 95 % even where its error is all that
-// there is.
+// Defaults for `kafkasim verify`.
+//
+// Two repetitions are the minimum for a verdict, and finish within five minutes. With 250
+// replications, two repetitions that lie beyond all of them have a p-value of 6e-5, which is
+// significant among the 150 rows of five scenarios. With 160 replications the p-value is 1.5e-4,
+// which is significant among the 60 rows of one scenario. Forty hardware samples are enough for a
+// 95% interval even if the profile's uncertainty is the only source of variation.
 const (
-	verifyRepetitions  = 2
-	verifyReplications = 250
-	aloneReplications  = 160 // of a scenario that is verified alone
-	profileDraws       = 40
+	verifyRepetitions          = 2
+	verifyReplications         = 250
+	singleScenarioReplications = 160 // used when only one scenario is verified
+	hardwareSampleCount        = 40
 )
 
 func (s *session) verifyCommand() *cobra.Command {
@@ -76,219 +77,223 @@ func (s *session) verifyCommand() *cobra.Command {
 			"  kafkasim verify mine.yaml other.yaml --hardware profile.yaml --plots plots\n" +
 			"  kafkasim verify leader-kill-acks-all --measured kept \\\n" +
 			"      --set cluster.config.broker.session.timeout.ms=6000",
-		Args: arguments(0, math.MaxInt),
+		Args: argCountBetween(0, math.MaxInt),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("seed") {
-				o.set = append(o.set, "seed="+strconv.FormatUint(o.seed, 10))
+				o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 			}
-			names, err := o.names(args)
+			names, err := o.scenarioNames(args)
 			if err != nil {
 				return err
 			}
 			if !cmd.Flags().Changed("replications") {
 				o.replications = verifyReplications
 				if len(names) == 1 {
-					o.replications = aloneReplications
+					o.replications = singleScenarioReplications
 				}
 			}
 			for _, name := range []string{"repetitions", "image"} {
-				if o.measured != "" && cmd.Flags().Changed(name) {
-					return usage(fmt.Errorf("--%s is for measuring, and --measured %s says that it was done before", name, o.measured))
+				if o.measuredDir != "" && cmd.Flags().Changed(name) {
+					return usageError(fmt.Errorf("--%s is for measuring, and --measured %s says that it was done before", name, o.measuredDir))
 				}
 			}
 			return s.verifyScenarios(cmd.Context(), names, &o)
 		},
 	}
-	setFlag(cmd, &o.set)
+	addSetFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
 	flags.StringVar(&o.suite, "suite", "", "verify a suite instead of named scenarios: `short|java|all`, a few that stand for all of them, those with Java clients, or all")
 	flags.IntVar(&o.repetitions, "repetitions", verifyRepetitions, "how often real Kafka runs each scenario, a `NUMBER`")
-	flags.IntVar(&o.again, "repeat-disturbed", 2, "repeat at most a `NUMBER` of a scenario's repetitions that something else on the machine disturbed")
-	flags.IntVar(&o.replications, "replications", 0, fmt.Sprintf("how many runs predict each scenario, a `NUMBER`; by default %d, or %d for one scenario alone", verifyReplications, aloneReplications))
+	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2, "repeat at most a `NUMBER` of a scenario's repetitions that something else on the machine disturbed")
+	flags.IntVar(&o.replications, "replications", 0, fmt.Sprintf("how many runs predict each scenario, a `NUMBER`; by default %d, or %d for one scenario alone", verifyReplications, singleScenarioReplications))
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
 	flags.StringVar(&o.image, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.hardware, "hardware", "", "the calibrated profile of this machine, a `FILE`, instead of calibrating it now")
-	flags.StringVar(&o.measured, "measured", "", "what was measured before, a `DIR` that --keep wrote, instead of measuring now")
-	flags.StringVar(&o.pooled, "pooled", "", "judge only overall coverage: at least `PERCENT` of all measured values must lie in their intervals; by default 95")
+	flags.StringVar(&o.hardwareProfile, "hardware", "", "the calibrated profile of this machine, a `FILE`, instead of calibrating it now")
+	flags.StringVar(&o.measuredDir, "measured", "", "what was measured before, a `DIR` that --keep wrote, instead of measuring now")
+	flags.StringVar(&o.pooledCoverage, "pooled", "", "judge only overall coverage: at least `PERCENT` of all measured values must lie in their intervals; by default 95")
 	flags.Lookup("pooled").NoOptDefVal = "95"
-	flags.StringVar(&o.json, "json", "", "write the verification as JSON to `FILE`, or to stdout if that is -")
-	o.page.add(cmd)
-	flags.StringVar(&o.plots, "plots", "", "draw predicted and measured over each other into `DIR`, as SVG and PNG")
-	flags.StringVar(&o.keep, "keep", "", "keep the predicted and the measured results and the raw artefacts in `DIR`")
+	flags.StringVar(&o.jsonPath, "json", "", "write the verification as JSON to `FILE`, or to stdout if that is -")
+	o.report.addFlags(cmd)
+	flags.StringVar(&o.plotDir, "plots", "", "draw predicted and measured over each other into `DIR`, as SVG and PNG")
+	flags.StringVar(&o.artifactDir, "keep", "", "keep the predicted and the measured results and the raw artefacts in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
 	flags.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
 	return cmd
 }
 
-// names are the scenarios that are to be verified.
-func (o *verifyOptions) names(args []string) ([]string, error) {
+// scenarioNames returns the scenarios to verify: those of --suite, or else the arguments.
+func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 	switch {
 	case o.suite != "" && len(args) > 0:
-		return nil, usage(fmt.Errorf("--suite %s says which scenarios; give it or names", o.suite))
+		return nil, usageError(fmt.Errorf("--suite %s says which scenarios; give it or names", o.suite))
 	case o.suite != "":
 		if names := scenarios.Suites()[o.suite]; names != nil {
 			return names, nil
 		}
-		return nil, usage(fmt.Errorf("--suite %s: there are short, java and all", o.suite))
+		return nil, usageError(fmt.Errorf("--suite %s: there are short, java and all", o.suite))
 	case len(args) == 0:
-		return nil, usage(errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"))
+		return nil, usageError(errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"))
 	}
 	return args, nil
 }
 
-// check refuses flags that make no sense, before anything is read.
-func (o *verifyOptions) check() error {
-	switch method := verify.Levels(); {
+// validate returns a usage error if the flags are invalid. It is called before any scenario is
+// read.
+func (o *verifyOptions) validate() error {
+	switch method := verify.DefaultMethod(); {
 	case o.repetitions < 1:
-		return usage(fmt.Errorf("--repetitions %d: at least 1 is needed, and %d for a verdict", o.repetitions, method.LeastRepetitions))
-	case o.again < 0:
-		return usage(fmt.Errorf("--repeat-disturbed %d: 0 repeats none", o.again))
-	case o.replications < method.LeastSamples:
-		return usage(fmt.Errorf("--runs %d: a prediction interval of 95 %% needs at least %d", o.replications, method.LeastSamples))
+		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed, and %d for a verdict", o.repetitions, method.MinRepetitions))
+	case o.maxRetries < 0:
+		return usageError(fmt.Errorf("--repeat-disturbed %d: 0 repeats none", o.maxRetries))
+	case o.replications < method.MinReplications:
+		return usageError(fmt.Errorf("--runs %d: a prediction interval of 95 %% needs at least %d", o.replications, method.MinReplications))
 	case o.parallel < 1:
-		return usage(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
+		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallel))
 	}
-	_, err := o.gate()
+	_, err := o.requiredCoverage()
 	return err
 }
 
-// gate is the coverage that everything together is judged by, 0 where single rows are
-// judged too.
-func (o *verifyOptions) gate() (covered float64, err error) {
-	if o.pooled == "" {
+// requiredCoverage returns the --pooled value as a fraction: the share of all measured values that
+// must lie in their prediction intervals. It returns 0 without --pooled, in which case each metric
+// is evaluated too.
+func (o *verifyOptions) requiredCoverage() (coverage float64, err error) {
+	if o.pooledCoverage == "" {
 		return 0, nil
 	}
-	most := 100 * verify.Levels().Confidence
-	percent, err := strconv.ParseFloat(o.pooled, 64)
-	if err != nil || !(percent > 0 && percent <= most) {
-		return 0, usage(fmt.Errorf("--pooled=%s: write a number of percent, above 0 and at most %g", o.pooled, most))
+	maxPercent := 100 * verify.DefaultMethod().Confidence
+	percent, err := strconv.ParseFloat(o.pooledCoverage, 64)
+	if err != nil || !(percent > 0 && percent <= maxPercent) {
+		return 0, usageError(fmt.Errorf("--pooled=%s: write a number of percent, above 0 and at most %g", o.pooledCoverage, maxPercent))
 	}
 	return percent / 100, nil
 }
 
-// verifyScenarios reads all of them, then calibrates, predicts and measures one
-// after the other. Nothing runs while one of them is invalid or cannot be
-// measured.
+// verifyScenarios reads the scenarios, calibrates the machine, and then predicts and measures each
+// scenario in turn. Nothing runs if any scenario is invalid or cannot be measured.
 func (s *session) verifyScenarios(ctx context.Context, names []string, o *verifyOptions) error {
-	if err := o.check(); err != nil {
+	if err := o.validate(); err != nil {
 		return err
 	}
-	specs, before, err := s.toVerify(names, o)
+	specs, saved, err := s.readVerifyInputs(names, o)
 	if err != nil {
 		return err
 	}
-	out, err := s.verifyOutput(o)
+	out, err := s.createVerifyOutputs(o)
 	if err != nil {
 		return err
 	}
-	machine, err := s.calibrated(ctx, calibrateOptions{
-		hardware: o.hardware, draws: profileDraws, seed: specs[0].Seed, parallel: o.parallel, image: o.image,
-		java: slices.ContainsFunc(specs, func(s *scenario.Spec) bool { return s.Uses(scenario.Java) }),
-		keep: below(o.keep, "calibration"), progress: func(stage string) { o.say(s, "calibration: %s", stage) },
+	hardware, err := s.resolveHardware(ctx, calibrateOptions{
+		hardwareProfile: o.hardwareProfile, sampleCount: hardwareSampleCount, seed: specs[0].Seed, parallel: o.parallel, image: o.image,
+		includeJavaClients: slices.ContainsFunc(specs, func(s *scenario.Spec) bool { return s.UsesClient(scenario.Java) }),
+		artifactDir:        joinOptionalDir(o.artifactDir, "calibration"), progress: func(stage string) { o.logProgress(s, "calibration: %s", stage) },
 	})
 	if err != nil {
-		return broken(ctx, fmt.Errorf("calibration: %w", err))
+		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
 	}
-	v := &verification{session: s, options: o, machine: machine, before: before}
+	v := &verifier{session: s, options: o, hardware: hardware, savedMeasurements: saved}
 	for _, spec := range specs {
-		if err = v.add(ctx, spec); err != nil {
+		if err = v.predictAndMeasure(ctx, spec); err != nil {
 			break
 		}
 	}
 	if len(v.inputs) == 0 {
-		return broken(ctx, err)
+		return wrapIfInterrupted(ctx, err)
 	}
-	code, reportError := v.report(out, len(specs))
+	code, reportError := v.writeReport(out, len(specs))
 	if err != nil || reportError != nil {
-		return broken(ctx, errors.Join(err, reportError))
+		return wrapIfInterrupted(ctx, errors.Join(err, reportError))
 	}
-	return ended(code)
+	return silentExit(code)
 }
 
-// broken is err, or an interrupt if that is what it comes from.
-func broken(ctx context.Context, err error) error {
+// wrapIfInterrupted wraps err with exitInterrupted if it was caused by the cancellation of ctx, and
+// returns it unchanged otherwise.
+func wrapIfInterrupted(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
-		return &codedError{exitInterrupted, fmt.Errorf("interrupted; %w", err)}
+		return &exitError{exitInterrupted, fmt.Errorf("interrupted; %w", err)}
 	}
 	return err
 }
 
-// below is a path in a directory, "" if there is no directory.
-func below(dir, name string) string {
+// joinOptionalDir joins dir and name, or returns "" if dir is empty.
+func joinOptionalDir(dir, name string) string {
 	if dir == "" {
 		return ""
 	}
 	return filepath.Join(dir, name)
 }
 
-func (o *verifyOptions) say(s *session, format string, args ...any) {
+func (o *verifyOptions) logProgress(s *session, format string, args ...any) {
 	if !o.quiet {
-		s.say(format, args...)
+		s.logf(format, args...)
 	}
 }
 
-// once returns an error if a scenario comes twice.
-func once(specs []*scenario.Spec) error {
+// checkUniqueNames returns a usage error if two scenarios have the same name.
+func checkUniqueNames(specs []*scenario.Spec) error {
 	for i, spec := range specs {
 		if slices.ContainsFunc(specs[:i], func(other *scenario.Spec) bool { return other.Name == spec.Name }) {
-			return usage(fmt.Errorf("the scenario %s is named twice", spec.Name))
+			return usageError(fmt.Errorf("the scenario %s is named twice", spec.Name))
 		}
 	}
 	return nil
 }
 
-// toVerify reads the scenarios, and what was measured of them if that is to be taken.
-func (s *session) toVerify(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
-	if o.measured != "" {
-		return s.measuredBefore(names, o)
+// readVerifyInputs reads the scenarios to verify. With --measured, it also returns their saved
+// measurements by scenario name.
+func (s *session) readVerifyInputs(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
+	if o.measuredDir != "" {
+		return s.readSavedMeasurements(names, o)
 	}
-	specs, err := s.readScenarios(names, o.set)
+	specs, err := s.readScenarios(names, o.overrides)
 	if err != nil {
 		return nil, nil, err
 	}
-	return specs, nil, s.verifiable(specs)
+	return specs, nil, s.checkVerifiable(specs)
 }
 
-// verifiable returns an error if a scenario cannot be predicted or measured, or
-// comes twice.
-func (s *session) verifiable(specs []*scenario.Spec) error {
-	if err := once(specs); err != nil {
+// checkVerifiable returns an error if a scenario is listed twice, or cannot be simulated by the
+// batch model or run on real Kafka.
+func (s *session) checkVerifiable(specs []*scenario.Spec) error {
+	if err := checkUniqueNames(specs); err != nil {
 		return err
 	}
 	var problems []error
 	for _, spec := range specs {
-		_, err := models.ChoosePlane(spec, "batch")
+		_, err := models.ChooseModel(spec, "batch")
 		if err == nil {
-			err = s.measurable(spec)
+			err = s.checkMeasurable(spec)
 		}
 		if err != nil {
 			problems = append(problems, fmt.Errorf("%s: %w", spec.Name, err))
 		}
 	}
 	if len(problems) > 0 {
-		return &codedError{exitInvalid, errors.Join(problems...)}
+		return &exitError{exitInvalid, errors.Join(problems...)}
 	}
 	return nil
 }
 
-// A verification is what has been predicted and measured so far.
-type verification struct {
+// A verifier predicts and measures the scenarios of one `kafkasim verify` invocation and collects
+// the results.
+type verifier struct {
 	*session
-	options *verifyOptions
-	machine *calibrated
-	before  map[string]*result.Set // what was measured before, by scenario; nil to measure now
-	specs   []*scenario.Spec       // of inputs
-	inputs  []verify.Input
+	options           *verifyOptions
+	hardware          *calibratedHardware
+	savedMeasurements map[string]*result.Set // by scenario name; nil to measure now
+	specs             []*scenario.Spec       // specs[i] is the scenario of inputs[i]
+	inputs            []verify.Input
 }
 
-// add predicts and measures one scenario. What an interrupt left of it is added
-// as well.
-func (v *verification) add(ctx context.Context, spec *scenario.Spec) error {
+// predictAndMeasure simulates one scenario, measures it and appends both results to v.inputs. A
+// measurement cut short by an interrupt is appended too.
+func (v *verifier) predictAndMeasure(ctx context.Context, spec *scenario.Spec) error {
 	predicted, err := v.predict(ctx, spec)
 	if err != nil {
 		return err
 	}
-	measured, err := v.measurement(ctx, spec)
+	measured, err := v.measureOrReuse(ctx, spec)
 	if measured == nil || measured.Replications == 0 {
 		if err == nil {
 			err = errors.New("nothing was measured")
@@ -302,14 +307,15 @@ func (v *verification) add(ctx context.Context, spec *scenario.Spec) error {
 	return nil
 }
 
-// measurement runs a scenario on real Kafka, or is what did so before.
-func (v *verification) measurement(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
-	if v.before != nil {
-		return v.before[spec.Name], nil
+// measureOrReuse runs a scenario on real Kafka, or returns its saved measurement if --measured is
+// set.
+func (v *verifier) measureOrReuse(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
+	if v.savedMeasurements != nil {
+		return v.savedMeasurements[spec.Name], nil
 	}
-	kafka := kafkaOptions{
-		image: v.options.image, repetitions: v.options.repetitions, again: v.options.again, keep: below(v.options.keep, fileName(spec.Name)), log: v.stderr,
-		seed: rng.Derive(spec.Seed, math.MaxUint64), // independent of every replication
+	kafka := realKafkaOptions{
+		image: v.options.image, repetitions: v.options.repetitions, maxRetries: v.options.maxRetries, artifactDir: joinOptionalDir(v.options.artifactDir, sanitizeFileName(spec.Name)), log: v.stderr,
+		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64), // independent of the seed of every replication
 	}
 	if v.options.quiet {
 		kafka.log = io.Discard
@@ -317,22 +323,23 @@ func (v *verification) measurement(ctx context.Context, spec *scenario.Spec) (*r
 	return v.measure(ctx, spec, kafka)
 }
 
-// predict simulates a scenario on every draw of the profile.
-func (v *verification) predict(ctx context.Context, spec *scenario.Spec) ([]*result.Set, error) {
-	p := silence()
+// predict simulates a scenario on every hardware sample from the calibration.
+func (v *verifier) predict(ctx context.Context, spec *scenario.Spec) ([]*result.Set, error) {
+	p := silentProgress()
 	if !v.options.quiet {
-		p = v.lines(spec.Name, v.options.replications)
+		p = v.newLineProgress(spec.Name, v.options.replications)
 	}
-	defer p.end()
-	return models.SimulateOn(ctx, v.simulate.WithAlerts(loadAlerts), v.machine.draws, spec, v.options.replications, models.Options{
-		Plane: "batch", Workers: v.options.parallel, Version: version, Progress: p.update,
+	defer p.finish()
+	return models.SimulateOnMachines(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.samples, spec, v.options.replications, models.Options{
+		Plane: "batch", Workers: v.options.parallel, Version: version, Progress: p.updateRuns,
 	})
 }
 
-// directory creates a directory and those above it.
-func directory(path string) error {
+// makeOutputDir creates an output directory and any missing parents. It rejects "-", because
+// several files cannot go to stdout.
+func makeOutputDir(path string) error {
 	if path == "-" {
-		return usage(errors.New("-: several files go to a folder; name it"))
+		return usageError(errors.New("-: several files go to a folder; name it"))
 	}
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		return fmt.Errorf("cannot write: %w", err)

@@ -14,124 +14,126 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// verifyOutput is where a verification is written. Its places are claimed before
-// anything runs, because nobody wants to hear of a full or forbidden directory
-// after half an hour.
-type verifyOutput struct {
-	json *file // nil without, and for stdout
+// verifyOutputs holds the output files of `kafkasim verify`. They are created before anything runs,
+// so that an unwritable directory is not discovered after half an hour.
+type verifyOutputs struct {
+	json *outputFile // nil if --json is not set or is "-"
 }
 
-func (s *session) verifyOutput(o *verifyOptions) (*verifyOutput, error) {
-	for _, dir := range []string{o.plots, o.keep} {
+func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) {
+	for _, dir := range []string{o.plotDir, o.artifactDir} {
 		if dir == "" {
 			continue
 		}
-		if err := directory(dir); err != nil {
+		if err := makeOutputDir(dir); err != nil {
 			return nil, err
 		}
 	}
-	path := o.json
-	if o.keep != "" && filepath.Clean(path) == filepath.Join(o.keep, "verification.json") {
-		path = "" // keep writes the same there
+	path := o.jsonPath
+	if o.artifactDir != "" && filepath.Clean(path) == filepath.Join(o.artifactDir, "verification.json") {
+		path = "" // saveArtifacts writes the same JSON to this path
 	}
-	json, err := s.files.create(path)
+	jsonFile, err := s.files.create(path)
 	if err != nil {
 		return nil, err
 	}
-	return &verifyOutput{json}, o.page.claim(s)
+	return &verifyOutputs{jsonFile}, o.report.createFile(s)
 }
 
-// report compares what there is and writes it everywhere it was asked for. What
-// cannot be written in one place is still written in the others.
-func (v *verification) report(out *verifyOutput, scenarioCount int) (code int, err error) {
+// writeReport compares the predictions with the measurements collected so far, writes every
+// requested output and returns the exit code. A failure to write one output does not prevent the
+// others from being written.
+func (v *verifier) writeReport(out *verifyOutputs, scenarioCount int) (code int, err error) {
 	compared, err := v.compare()
 	if err != nil {
-		return exitBroken, err
+		return exitRuntimeError, err
 	}
 	compared.Version = version
 	compared.Partial = compared.Partial || len(v.inputs) < scenarioCount
-	provenance := v.machine.provenance
-	provenance.Draws = len(v.machine.draws)
+	provenance := v.hardware.provenance
+	provenance.Draws = len(v.hardware.samples)
 	compared.Calibration = &provenance
 	compared.Environment = &verify.Environment{Image: v.options.image}
 	for _, spec := range v.specs {
-		if release := image.DefaultKafka(spec.Clusters[0].Version); !slices.Contains(compared.Environment.Kafka, release) {
+		if release := image.DefaultKafkaVersion(spec.Clusters[0].Version); !slices.Contains(compared.Environment.Kafka, release) {
 			compared.Environment.Kafka = append(compared.Environment.Kafka, release)
 		}
 	}
 
-	page := func(w io.Writer) error { return render.VerificationHTML(w, compared) }
-	unwritten := errors.Join(v.keep(compared), v.draw(compared))
-	v.files.partial(compared.Partial)
-	unwritten = errors.Join(unwritten, v.options.page.write(v.session, v.options.quiet, page))
+	writePage := func(w io.Writer) error { return render.WriteVerificationHTML(w, compared) }
+	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))
+	v.files.setPartial(compared.Partial)
+	writeErr = errors.Join(writeErr, v.options.report.write(v.session, v.options.quiet, writePage))
 	var table, asJSON bytes.Buffer
 	if err := compared.WriteJSON(&asJSON); err != nil {
-		return exitBroken, err
+		return exitRuntimeError, err
 	}
-	if v.options.json == "-" {
+	if v.options.jsonPath == "-" {
 		_, err := v.stdout.Write(asJSON.Bytes())
-		return compared.ExitCode(), errors.Join(unwritten, err)
+		return compared.ExitCode(), errors.Join(writeErr, err)
 	}
-	unwritten = errors.Join(unwritten, out.json.commit(asJSON.Bytes()))
-	if err := render.Verification(&table, compared, render.TerminalOptions{Width: v.width(), Colour: v.coloured()}); err != nil {
-		return exitBroken, err
+	writeErr = errors.Join(writeErr, out.json.commit(asJSON.Bytes()))
+	if err := render.WriteVerification(&table, compared, render.TerminalOptions{Width: v.outputWidth(), Colour: v.shouldUseColour()}); err != nil {
+		return exitRuntimeError, err
 	}
 	_, err = v.stdout.Write(table.Bytes())
-	return compared.ExitCode(), errors.Join(unwritten, err)
+	return compared.ExitCode(), errors.Join(writeErr, err)
 }
 
-// compare judges what there is.
-func (v *verification) compare() (*verify.Verification, error) {
-	covered, err := v.options.gate()
+// compare evaluates the predictions against the measurements, by overall coverage alone if --pooled
+// is set.
+func (v *verifier) compare() (*verify.Verification, error) {
+	coverage, err := v.options.requiredCoverage()
 	switch {
 	case err != nil:
 		return nil, err
-	case covered > 0:
-		return verify.AsGate(v.inputs, covered)
+	case coverage > 0:
+		return verify.CompareAsGate(v.inputs, coverage)
 	}
 	return verify.Compare(v.inputs)
 }
 
-// keep writes the Sets that were compared, and what came of it.
-func (v *verification) keep(compared *verify.Verification) error {
-	if v.options.keep == "" {
+// saveArtifacts writes the measured results, the predicted results and the verification to the
+// --keep directory.
+func (v *verifier) saveArtifacts(compared *verify.Verification) error {
+	if v.options.artifactDir == "" {
 		return nil
 	}
 	for i := range v.inputs {
 		in := &v.inputs[i]
-		dir := filepath.Join(v.options.keep, fileName(in.Measured.Scenario))
-		if err := directory(dir); err != nil {
+		dir := filepath.Join(v.options.artifactDir, sanitizeFileName(in.Measured.Scenario))
+		if err := makeOutputDir(dir); err != nil {
 			return err
 		}
-		if v.before == nil || filepath.Clean(v.options.keep) != filepath.Clean(v.options.measured) { // else it was read there
-			v.files.partial(in.Measured.Partial)
-			if err := v.write(filepath.Join(dir, "measured.json"), in.Measured.WriteJSON); err != nil {
+		if v.savedMeasurements == nil || filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.measuredDir) { // do not overwrite the measurement that was read
+			v.files.setPartial(in.Measured.Partial)
+			if err := v.writeFile(filepath.Join(dir, "measured.json"), in.Measured.WriteJSON); err != nil {
 				return err
 			}
 		}
-		v.files.partial(false) // it was predicted before anything was measured
+		v.files.setPartial(false) // predictions finish before measuring starts, so they are complete
 		for d, set := range in.Predicted {
-			if err := v.write(filepath.Join(dir, fmt.Sprintf("predicted-%02d.json", d+1)), set.WriteJSON); err != nil {
+			if err := v.writeFile(filepath.Join(dir, fmt.Sprintf("predicted-%02d.json", d+1)), set.WriteJSON); err != nil {
 				return err
 			}
 		}
 	}
-	v.files.partial(compared.Partial)
-	return v.write(filepath.Join(v.options.keep, "verification.json"), compared.WriteJSON)
+	v.files.setPartial(compared.Partial)
+	return v.writeFile(filepath.Join(v.options.artifactDir, "verification.json"), compared.WriteJSON)
 }
 
-// draw writes the plots.
-func (v *verification) draw(compared *verify.Verification) error {
-	if v.options.plots == "" {
+// writePlots writes each scenario's plots as SVG and PNG to the --plots directory.
+func (v *verifier) writePlots(compared *verify.Verification) error {
+	if v.options.plotDir == "" {
 		return nil
 	}
 	for i := range v.inputs {
-		dir := filepath.Join(v.options.plots, fileName(v.inputs[i].Measured.Scenario))
-		if err := directory(dir); err != nil {
+		dir := filepath.Join(v.options.plotDir, sanitizeFileName(v.inputs[i].Measured.Scenario))
+		if err := makeOutputDir(dir); err != nil {
 			return err
 		}
-		v.files.partial(compared.Scenarios[i].Partial)
-		if err := v.writeFigures(dir, plot.Scenario(&compared.Scenarios[i]), svg|png); err != nil {
+		v.files.setPartial(compared.Scenarios[i].Partial)
+		if err := v.writeFigures(dir, plot.VerificationFigures(&compared.Scenarios[i]), formatSVG|formatPNG); err != nil {
 			return err
 		}
 	}

@@ -25,24 +25,24 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// made is a Set of a law of the test's own, that of a leader's crash: the failover
-// takes session − U(0, 2) + U(0, 1.125) seconds (kafka.md J.13), producers wait
+// syntheticLeaderCrashResult returns a result drawn from a simple formula for a leader crash: the
+// failover takes sessionTimeout − U(0, 2) + U(0, 1.125) seconds (kafka.md J.13), and producers wait
 // for it.
-func made(spec *scenario.Spec, origin result.Origin, session float64) (*result.Set, error) {
+func syntheticLeaderCrashResult(spec *scenario.Spec, origin result.Origin, sessionTimeout float64) (*result.Set, error) {
 	b := result.NewBuilder(result.Header{
 		Version: version, Origin: origin, Plane: "law", Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed,
-		Grid: result.Grid{Step: time.Second, Count: 21}, About: result.AboutSpec(spec),
+		Grid: result.Grid{Step: time.Second, Count: 21}, About: result.NewAbout(spec),
 	})
 	for i := range spec.Replications {
-		s := rng.New(rng.Derive(spec.Seed, uint64(i)), spec.Name, "law")
-		away := session - 2*s.Float64() + 1.125*s.Float64()
+		s := rng.New(rng.DeriveSeed(spec.Seed, uint64(i)), spec.Name, "law")
+		downtime := sessionTimeout - 2*s.Float64() + 1.125*s.Float64()
 		generated := 2000 + math.Round(45*s.Norm())
 		var failover, latency stats.Sketch
-		failover.Add(int64(1e9*away), 1)
-		wait := away + 0.1*s.Exp()
-		usual := 0.005 * math.Exp(0.1*s.Norm())
+		failover.Add(int64(1e9*downtime), 1)
+		wait := downtime + 0.1*s.Exp()
+		baseLatency := 0.005 * math.Exp(0.1*s.Norm())
 		for k := range 1000 {
-			latency.Add(int64(1e9*max(usual*math.Exp(0.3*s.Norm()), wait-float64(k)/50)), 1)
+			latency.Add(int64(1e9*max(baseLatency*math.Exp(0.3*s.Norm()), wait-float64(k)/50)), 1)
 		}
 		r := result.Replication{Index: i}
 		for _, name := range result.LedgerNames() {
@@ -54,8 +54,8 @@ func made(spec *scenario.Spec, origin result.Origin, session float64) (*result.S
 		}
 		r.Observations = append(r.Observations,
 			result.Observation{Name: "produce.latency", Observed: true, Distribution: &latency},
-			result.Observation{Name: "produce.stall", Observed: true, Value: away + 0.05*s.Exp()},
-			result.Observation{Name: "leaderless.time", Observed: true, Value: 2 * away},
+			result.Observation{Name: "produce.stall", Observed: true, Value: downtime + 0.05*s.Exp()},
+			result.Observation{Name: "leaderless.time", Observed: true, Value: 2 * downtime},
 			result.Observation{Name: "elections.clean", Observed: true, Value: 1},
 			result.Observation{Name: "leader.failover", Observed: true, Distribution: &failover},
 			result.Observation{Name: "rebalance.pause"},
@@ -63,7 +63,7 @@ func made(spec *scenario.Spec, origin result.Origin, session float64) (*result.S
 		acked := result.Series{Name: "records.acked"}
 		for t := range 21 {
 			rate := 100.
-			if t >= 3 && float64(t) < 3+away {
+			if t >= 3 && float64(t) < 3+downtime {
 				rate = 0
 			}
 			acked.Values = append(acked.Values, rate)
@@ -76,38 +76,40 @@ func made(spec *scenario.Spec, origin result.Origin, session float64) (*result.S
 	return b.Set(), nil
 }
 
-// model predicts by the law for a session timeout in seconds.
-func model(session float64) models.Simulator {
+// fakeLeaderCrashSimulator returns a simulator that draws synthetic results for the given broker
+// session timeout in seconds.
+func fakeLeaderCrashSimulator(sessionTimeout float64) models.Simulator {
 	return func(_ context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		o.Progress(spec.Replications, spec.Replications)
-		return made(spec, result.Simulated, session)
+		return syntheticLeaderCrashResult(spec, result.Simulated, sessionTimeout)
 	}
 }
 
-// fakeKafka measures by the law: with draws of its own, it does what a right model
-// predicts.
-func fakeKafka(_ context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
-	own := *spec
-	own.Replications, own.Seed = o.repetitions, o.seed
-	return made(&own, result.Measured, 9)
+// fakeKafka fakes a measurement by drawing synthetic results with its own seed and a session
+// timeout of 9 s, so that a correct model predicts it.
+func fakeKafka(_ context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+	measured := *spec
+	measured.Replications, measured.Seed = o.repetitions, o.seed
+	return syntheticLeaderCrashResult(&measured, result.Measured, 9)
 }
 
-// fakeCalibration takes the shipped profile as this machine's.
-func fakeCalibration(_ context.Context, o calibrateOptions) (*calibrated, error) {
+// fakeCalibration returns the built-in "container" profile as the local machine's hardware.
+func fakeCalibration(_ context.Context, o calibrateOptions) (*calibratedHardware, error) {
 	source, found := scenario.HardwareSource("container")
 	machine, _, problems := parse.ParseHardware("container", source)
 	if !found || len(problems) > 0 {
 		return nil, errors.New("no profile")
 	}
 	o.progress("looked at")
-	return &calibrated{
-		draws:      []scenario.Hardware{*machine},
+	return &calibratedHardware{
+		samples:    []scenario.Hardware{*machine},
 		provenance: verify.Calibration{Profile: "container", Source: "shipped"},
 	}, nil
 }
 
-// plainOnly refuses what the harness refuses first.
-func plainOnly(spec *scenario.Spec) error {
+// rejectTransactional imitates the harness's check by returning an error for a scenario with a
+// transactional producer.
+func rejectTransactional(spec *scenario.Spec) error {
 	for i := range spec.Producers {
 		if spec.Producers[i].Config.Transactional {
 			return errors.New("this scenario cannot be measured: producer " + spec.Producers[i].Name + " has a transactional.id")
@@ -116,25 +118,25 @@ func plainOnly(spec *scenario.Spec) error {
 	return nil
 }
 
-// fakeProgram is the program with a model and a Kafka of the test's own. MODEL=hasty
-// makes the model wrong: brokers are fenced after 6 s and not after 9 s.
+// fakeProgram returns a program with a fake simulator and a fake Kafka. Setting MODEL=hasty makes
+// the simulator wrong: it fences brokers after 6 s instead of 9 s.
 func fakeProgram() program {
 	p := program{
-		simulate: model(9), measure: fakeKafka, measurable: plainOnly, calibrate: fakeCalibration, getenv: os.Getenv,
+		simulate: fakeLeaderCrashSimulator(9), measure: fakeKafka, checkMeasurable: rejectTransactional, calibrate: fakeCalibration, getenv: os.Getenv,
 	}
 	if os.Getenv("MODEL") == "hasty" {
-		p.simulate = model(6)
+		p.simulate = fakeLeaderCrashSimulator(6)
 	}
 	return p
 }
 
-// fakeMain is kafkasim-fake in the scripts.
+// fakeMain is the entry point of the kafkasim-fake command in the test scripts.
 func fakeMain() {
 	os.Exit(fakeProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // it is the main of a command
 }
 
-// small is a scenario with a leader's crash.
-const small = `scenario: small
+// leaderCrashScenario is a small scenario in which a partition leader crashes.
+const leaderCrashScenario = `scenario: small
 duration: 20 s
 drain: 15 s
 warmup: 1 s
@@ -144,12 +146,13 @@ producers: [{name: playback, topic: events, rate: 100/s, record_size: 1 KiB, cli
 faults: [{at: 3 s, kind: broker_crash, target: leader of events-0, duration: 12 s}]
 `
 
-// verify runs `verify` on the small scenario in a folder of the test's own.
-func runVerify(t *testing.T, p program, args ...string) (outcome, string) {
+// executeVerify runs `kafkasim verify` on leaderCrashScenario in a temporary directory, and returns
+// the result and the directory. $DIR in args expands to that directory.
+func executeVerify(t *testing.T, p program, args ...string) (commandResult, string) {
 	t.Helper()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "small.yaml")
-	if err := os.WriteFile(path, []byte(small), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(leaderCrashScenario), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for i := range args {
@@ -158,11 +161,11 @@ func runVerify(t *testing.T, p program, args ...string) (outcome, string) {
 	p.getenv = func(string) string { return "" }
 	var stdout, stderr bytes.Buffer
 	code := p.run(context.Background(), append([]string{"verify", path}, args...), strings.NewReader(""), &stdout, &stderr)
-	return outcome{code, stdout.String(), stderr.String()}, dir
+	return commandResult{code, stdout.String(), stderr.String()}, dir
 }
 
-// readVerification reads the JSON of one.
-func readVerification(t *testing.T, text string) *verify.Verification {
+// parseVerification parses the JSON output of `kafkasim verify`.
+func parseVerification(t *testing.T, text string) *verify.Verification {
 	t.Helper()
 	v, err := verify.Read(strings.NewReader(text))
 	if err != nil {
@@ -171,26 +174,26 @@ func readVerification(t *testing.T, text string) *verify.Verification {
 	return v
 }
 
-func TestVerifyWritesWhatItIsAskedFor(t *testing.T) {
-	effort.Slow(t)
-	got, dir := runVerify(t, fakeProgram(), "--replications", "100", "--repetitions", "2", "--quiet",
+func TestVerifyWritesRequestedOutputs(t *testing.T) {
+	effort.SkipIfShort(t)
+	got, dir := executeVerify(t, fakeProgram(), "--replications", "100", "--repetitions", "2", "--quiet",
 		"--json", "$DIR/v.json", "--plots", "$DIR/plots", "--keep", "$DIR/keep")
-	if got.code != exitDone || got.stderr != "" {
+	if got.code != exitOK || got.stderr != "" {
 		t.Fatalf("exit code %d, stderr %q, stdout:\n%s", got.code, got.stderr, got.stdout)
 	}
-	v := readVerification(t, content(t, filepath.Join(dir, "v.json")))
+	v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json")))
 	if v.Verdict != verify.Pass || v.Version != version || v.Calibration.Profile != "container" || v.Calibration.Draws != 1 ||
 		!slices.Equal(v.Environment.Kafka, []string{"4.3.1"}) || v.Partial {
 		t.Errorf("the JSON says %s, %+v, %+v", v.Verdict, v.Calibration, v.Environment)
 	}
-	if s := v.Scenarios[0]; s.Replications != 100 || s.Repetitions != 2 || s.Draws != 1 {
-		t.Errorf("%d replications of %d draws, %d repetitions", s.Replications, s.Draws, s.Repetitions)
+	if s := v.Scenarios[0]; s.Replications != 100 || s.Repetitions != 2 || s.ProfileDraws != 1 {
+		t.Errorf("%d replications of %d draws, %d repetitions", s.Replications, s.ProfileDraws, s.Repetitions)
 	}
 	for _, path := range []string{
 		"plots/small/overview.svg", "plots/small/overview.png", "plots/small/leader.failover.svg", "plots/small/time-records.acked.png",
 		"keep/verification.json", "keep/small/measured.json", "keep/small/predicted-01.json",
 	} {
-		if content(t, filepath.Join(dir, filepath.FromSlash(path))) == "" {
+		if mustReadFile(t, filepath.Join(dir, filepath.FromSlash(path))) == "" {
 			t.Errorf("%s is empty", path)
 		}
 	}
@@ -207,64 +210,64 @@ func TestVerifyWritesWhatItIsAskedFor(t *testing.T) {
 	}
 }
 
-// TestVerifyAgainstWhatWasMeasuredBefore: what --keep wrote is verified again without
-// a cluster, with the same verdict; and --set then changes the prediction only.
-func TestVerifyAgainstWhatWasMeasuredBefore(t *testing.T) {
+// TestVerifyReusesSavedMeasurements checks that measurements saved by --keep can be verified again
+// without a cluster and give the same verdict. With --measured, --set changes only the prediction.
+func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	p := fakeProgram()
-	sized := []string{"--replications", "100", "--quiet"}
-	first, dir := runVerify(t, p, append(sized, "--repetitions", "3", "--keep", "$DIR/keep", "--json", "-")...)
-	if first.code != exitDone {
+	baseArgs := []string{"--replications", "100", "--quiet"}
+	first, dir := executeVerify(t, p, append(baseArgs, "--repetitions", "3", "--keep", "$DIR/keep", "--json", "-")...)
+	if first.code != exitOK {
 		t.Fatalf("exit code %d, stderr %q", first.code, first.stderr)
 	}
-	p.measure = func(context.Context, *scenario.Spec, kafkaOptions) (*result.Set, error) {
+	p.measure = func(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
 		t.Error("it was measured again")
 		return nil, io.EOF
 	}
-	before := append(sized, "--measured", filepath.Join(dir, "keep"), "--json", "-")
-	if got, _ := runVerify(t, p, before...); got.code != exitUsage || !strings.Contains(got.stderr, "name the profile of the machine that it was measured on with --hardware") {
+	reuseArgs := append(baseArgs, "--measured", filepath.Join(dir, "keep"), "--json", "-")
+	if got, _ := executeVerify(t, p, reuseArgs...); got.code != exitUsage || !strings.Contains(got.stderr, "name the profile of the machine that it was measured on with --hardware") {
 		t.Errorf("without a profile: exit code %d, stderr %q", got.code, got.stderr)
 	}
-	before = append(before, "--hardware", "container")
-	if got, _ := runVerify(t, p, before...); got.code != exitDone || got.stdout != first.stdout {
+	reuseArgs = append(reuseArgs, "--hardware", "container")
+	if got, _ := executeVerify(t, p, reuseArgs...); got.code != exitOK || got.stdout != first.stdout {
 		t.Errorf("exit code %d, stderr %q; it says\n%.400s\nwhere the first said\n%.400s", got.code, got.stderr, got.stdout, first.stdout)
 	}
-	if got, _ := runVerify(t, p, append(before, "--repetitions", "2")...); got.code != exitUsage || !strings.Contains(got.stderr, "--repetitions is for measuring") {
+	if got, _ := executeVerify(t, p, append(reuseArgs, "--repetitions", "2")...); got.code != exitUsage || !strings.Contains(got.stderr, "--repetitions is for measuring") {
 		t.Errorf("with --repetitions: exit code %d, stderr %q", got.code, got.stderr)
 	}
 
-	session := 0.0
+	sessionTimeout := 0.0
 	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		session = spec.Clusters[0].Config.SessionTimeout.Seconds()
-		return model(session)(ctx, spec, o)
+		sessionTimeout = spec.Clusters[0].Config.SessionTimeout.Seconds()
+		return fakeLeaderCrashSimulator(sessionTimeout)(ctx, spec, o)
 	}
-	got, _ := runVerify(t, p, append(before, "--set", "cluster.config.broker.session.timeout.ms=6000")...)
-	v := readVerification(t, got.stdout)
-	if got.code != exitFailed || session != 6 || len(v.Warnings) != 1 || !strings.Contains(v.Warnings[0], "timeout.ms=6000, and measured without") {
-		t.Errorf("exit code %d with a session of %g s, warnings %q, stderr %q", got.code, session, v.Warnings, got.stderr)
+	got, _ := executeVerify(t, p, append(reuseArgs, "--set", "cluster.config.broker.session.timeout.ms=6000")...)
+	v := parseVerification(t, got.stdout)
+	if got.code != exitFailed || sessionTimeout != 6 || len(v.Warnings) != 1 || !strings.Contains(v.Warnings[0], "timeout.ms=6000, and measured without") {
+		t.Errorf("exit code %d with a session of %g s, warnings %q, stderr %q", got.code, sessionTimeout, v.Warnings, got.stderr)
 	}
 
 	other := filepath.Join(dir, "keep", "small", "measured.json")
-	var packed bytes.Buffer
-	z := gzip.NewWriter(&packed)
-	_, err := io.WriteString(z, content(t, other))
-	if err := errors.Join(err, z.Close(), os.WriteFile(other+".gz", packed.Bytes(), 0o600), os.Rename(other, other+".plain")); err != nil {
+	var compressed bytes.Buffer
+	z := gzip.NewWriter(&compressed)
+	_, err := io.WriteString(z, mustReadFile(t, other))
+	if err := errors.Join(err, z.Close(), os.WriteFile(other+".gz", compressed.Bytes(), 0o600), os.Rename(other, other+".plain")); err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := runVerify(t, p, before...); got.code == exitBroken {
+	if got, _ := executeVerify(t, p, reuseArgs...); got.code == exitRuntimeError {
 		t.Errorf("of a packed file: exit code %d, stderr %q", got.code, got.stderr)
 	}
 	if err := os.Rename(other+".plain", other); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(other, []byte(strings.Replace(content(t, other), `"spec_sha256": "`, `"spec_sha256": "f`, 1)), 0o600); err != nil {
+	if err := os.WriteFile(other, []byte(strings.Replace(mustReadFile(t, other), `"spec_sha256": "`, `"spec_sha256": "f`, 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := runVerify(t, p, before...); got.code != exitBroken || !strings.Contains(got.stderr, "was measured with another version of small") {
+	if got, _ := executeVerify(t, p, reuseArgs...); got.code != exitRuntimeError || !strings.Contains(got.stderr, "was measured with another version of small") {
 		t.Errorf("of another version: exit code %d, stderr %q", got.code, got.stderr)
 	}
 }
 
-func TestVerifyPredictsOnEveryDraw(t *testing.T) {
+func TestVerifyPredictsOnEveryHardwareSample(t *testing.T) {
 	p := fakeProgram()
 	var seeds []uint64
 	var cores []int
@@ -274,24 +277,24 @@ func TestVerifyPredictsOnEveryDraw(t *testing.T) {
 		if spec.Replications != 34 {
 			t.Errorf("%d replications, want 100 over 3 draws", spec.Replications)
 		}
-		return model(9)(ctx, spec, o)
+		return fakeLeaderCrashSimulator(9)(ctx, spec, o)
 	}
-	p.calibrate = func(ctx context.Context, o calibrateOptions) (*calibrated, error) {
-		if o.hardware != "profile.yaml" || o.draws != profileDraws {
-			t.Errorf("calibration of %q with %d draws", o.hardware, o.draws)
+	p.calibrate = func(ctx context.Context, o calibrateOptions) (*calibratedHardware, error) {
+		if o.hardwareProfile != "profile.yaml" || o.sampleCount != hardwareSampleCount {
+			t.Errorf("calibration of %q with %d draws", o.hardwareProfile, o.sampleCount)
 		}
 		c, err := fakeCalibration(ctx, o)
 		for i := range 2 {
-			another := c.draws[0]
+			another := c.samples[0]
 			another.Cores += i + 1
-			c.draws = append(c.draws, another)
+			c.samples = append(c.samples, another)
 		}
 		return c, err
 	}
-	got, _ := runVerify(t, p, "--replications", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json", "-")
-	v := readVerification(t, got.stdout)
-	if s := v.Scenarios[0]; s.Draws != 3 || s.Replications != 102 || v.Calibration.Draws != 3 {
-		t.Errorf("%d replications of %d draws", s.Replications, s.Draws)
+	got, _ := executeVerify(t, p, "--replications", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json", "-")
+	v := parseVerification(t, got.stdout)
+	if s := v.Scenarios[0]; s.ProfileDraws != 3 || s.Replications != 102 || v.Calibration.Draws != 3 {
+		t.Errorf("%d replications of %d draws", s.Replications, s.ProfileDraws)
 	}
 	slices.Sort(seeds)
 	if len(slices.Compact(seeds)) != 3 || cores[1] != cores[0]+1 || cores[2] != cores[0]+2 {
@@ -299,20 +302,19 @@ func TestVerifyPredictsOnEveryDraw(t *testing.T) {
 	}
 }
 
-// TestVerifyPredictsOneAloneWithFewerReplications: it has fewer rows in which a miss could
-// come by chance.
-func TestVerifyPredictsOneAloneWithFewerReplications(t *testing.T) {
-	effort.Slow(t)
+// A single scenario has fewer rows that could miss by chance, so it needs fewer replications.
+func TestVerifyUsesFewerReplicationsForSingleScenario(t *testing.T) {
+	effort.SkipIfShort(t)
 	other := filepath.Join(t.TempDir(), "other.yaml")
-	if err := os.WriteFile(other, []byte(strings.Replace(small, "scenario: small", "scenario: other", 1)), 0o600); err != nil {
+	if err := os.WriteFile(other, []byte(strings.Replace(leaderCrashScenario, "scenario: small", "scenario: other", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
 		args []string
 		want int
 	}{{nil, 160}, {[]string{other}, 250}, {[]string{other, "--replications", "60"}, 60}} {
-		got, _ := runVerify(t, fakeProgram(), append(c.args, "--json", "-", "--quiet")...)
-		for _, s := range readVerification(t, got.stdout).Scenarios {
+		got, _ := executeVerify(t, fakeProgram(), append(c.args, "--json", "-", "--quiet")...)
+		for _, s := range parseVerification(t, got.stdout).Scenarios {
 			if s.Replications != c.want {
 				t.Errorf("with %q: %s has %d replications, want %d", c.args, s.Name, s.Replications, c.want)
 			}
@@ -320,14 +322,14 @@ func TestVerifyPredictsOneAloneWithFewerReplications(t *testing.T) {
 	}
 }
 
-func TestVerifyNamesDisturbedRepetitions(t *testing.T) {
+func TestVerifyReportsDisturbedRepetitions(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		set, err := fakeKafka(ctx, spec, o)
 		set.Warnings = append(set.Warnings, result.DisturbedWarning(2, "the load generator was late")+" (in 1 of 3 replications)")
 		return set, err
 	}
-	got, _ := runVerify(t, p, "--replications", "60", "--repetitions", "3")
+	got, _ := executeVerify(t, p, "--replications", "60", "--repetitions", "3")
 	if !strings.Contains(got.stdout, "repetition 2 was disturbed, and counts all the same: the load generator was late\n") {
 		t.Errorf("the table does not say so:\n%s", got.stdout)
 	}
@@ -336,53 +338,52 @@ func TestVerifyNamesDisturbedRepetitions(t *testing.T) {
 	}
 }
 
-func TestVerifyReportsWhatAnInterruptLeft(t *testing.T) {
+func TestVerifyReportsPartialResultAfterInterrupt(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		o.repetitions = 2
 		set, err := fakeKafka(ctx, spec, o)
 		if err != nil {
 			return nil, err
 		}
-		interrupt(t)
+		sendInterrupt(t)
 		<-ctx.Done()
 		set.Partial = true
 		return set, ctx.Err()
 	}
-	got, dir := runVerify(t, p, "--replications", "60", "--repetitions", "5", "--json", "$DIR/v.json")
+	got, dir := executeVerify(t, p, "--replications", "60", "--repetitions", "5", "--json", "$DIR/v.json")
 	if got.code != exitInterrupted || !strings.Contains(got.stderr, "interrupted") {
 		t.Errorf("exit code %d, stderr:\n%s", got.code, got.stderr)
 	}
 	if !strings.Contains(got.stdout, "partial") || !strings.Contains(got.stdout, "measured: 2 repetitions") {
 		t.Errorf("the table does not show what is done:\n%s", got.stdout)
 	}
-	if v := readVerification(t, content(t, filepath.Join(dir, "v.json"))); !v.Partial || !v.Scenarios[0].Partial {
+	if v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json"))); !v.Partial || !v.Scenarios[0].Partial {
 		t.Error("the JSON does not say that it is partial")
 	}
 }
 
 func TestVerifyInterruptedBeforeAnythingIsMeasured(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, _ *scenario.Spec, _ kafkaOptions) (*result.Set, error) {
-		interrupt(t)
+	p.measure = func(ctx context.Context, _ *scenario.Spec, _ realKafkaOptions) (*result.Set, error) {
+		sendInterrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
-	got, dir := runVerify(t, p, "--replications", "60", "--json", "$DIR/v.json")
+	got, dir := executeVerify(t, p, "--replications", "60", "--json", "$DIR/v.json")
 	if got.code != exitInterrupted || got.stdout != "" {
 		t.Errorf("exit code %d, stdout %q", got.code, got.stdout)
 	}
-	if left := names(t, dir); !slices.Equal(left, []string{"small.yaml"}) {
+	if left := listDir(t, dir); !slices.Equal(left, []string{"small.yaml"}) {
 		t.Errorf("the folder holds %v", left)
 	}
 }
 
-// TestVerifyKeepsWhatWasDoneBeforeItBroke: hours of measuring are not lost with
-// the scenario that breaks.
-func TestVerifyKeepsWhatWasDoneBeforeItBroke(t *testing.T) {
+// A failure in one scenario must not discard hours of measurements of the earlier ones.
+func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 	p := fakeProgram()
 	n := 0
-	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		if n++; n == 2 {
 			return nil, errors.New("a broker does not start")
 		}
@@ -390,11 +391,11 @@ func TestVerifyKeepsWhatWasDoneBeforeItBroke(t *testing.T) {
 	}
 	dir := t.TempDir()
 	other := filepath.Join(dir, "other.yaml")
-	if err := os.WriteFile(other, []byte(strings.Replace(small, "scenario: small", "scenario: other", 1)), 0o600); err != nil {
+	if err := os.WriteFile(other, []byte(strings.Replace(leaderCrashScenario, "scenario: small", "scenario: other", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	got, _ := runVerify(t, p, other, "--replications", "60", "--repetitions", "2", "--json", "-", "--quiet")
-	if got.code != exitBroken || !strings.Contains(got.stderr, "other: a broker does not start") {
+	got, _ := executeVerify(t, p, other, "--replications", "60", "--repetitions", "2", "--json", "-", "--quiet")
+	if got.code != exitRuntimeError || !strings.Contains(got.stderr, "other: a broker does not start") {
 		t.Errorf("exit code %d, stderr %q", got.code, got.stderr)
 	}
 	var v struct {
@@ -406,44 +407,44 @@ func TestVerifyKeepsWhatWasDoneBeforeItBroke(t *testing.T) {
 	}
 }
 
-func TestVerifyRefusals(t *testing.T) {
+func TestVerifyRejectsInvalidInput(t *testing.T) {
 	t.Parallel()
 	p := fakeProgram()
-	p.measure = func(context.Context, *scenario.Spec, kafkaOptions) (*result.Set, error) {
+	p.measure = func(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
 		t.Error("something was measured")
 		return nil, io.EOF
 	}
 	for _, c := range []struct {
-		name string
-		args []string
-		code int
-		says string
+		name       string
+		args       []string
+		code       int
+		wantStderr string
 	}{
 		{"transactions", []string{"--set", "producers.playback.config.transactional.id=mine"}, exitInvalid, "playback has a transactional.id"},
 		{"too few replications", []string{"--replications", "38"}, exitUsage, "a prediction interval of 95 % needs at least 39"},
 		{"no repetitions", []string{"--repetitions", "0"}, exitUsage, "at least 1 is needed, and 2 for a verdict"},
 		{"a scenario twice", []string{"$DIR/small.yaml"}, exitUsage, "small is named twice"},
-		{"a folder that cannot be", []string{"--plots", "$DIR/small.yaml/plots"}, exitBroken, "cannot write"},
+		{"a folder that cannot be", []string{"--plots", "$DIR/small.yaml/plots"}, exitRuntimeError, "cannot write"},
 		{"an invalid scenario", []string{"--set", "duration=0 s"}, exitInvalid, "duration"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			got, _ := runVerify(t, p, c.args...)
-			if got.code != c.code || !strings.Contains(got.stderr, c.says) || got.stdout != "" {
+			got, _ := executeVerify(t, p, c.args...)
+			if got.code != c.code || !strings.Contains(got.stderr, c.wantStderr) || got.stdout != "" {
 				t.Errorf("exit code %d, want %d; stderr %q, stdout %q", got.code, c.code, got.stderr, got.stdout)
 			}
 		})
 	}
 }
 
-func TestVerifyWithoutAnEngineSaysSo(t *testing.T) {
+func TestVerifyReportsMissingContainerEngine(t *testing.T) {
 	t.Parallel()
 	p := fakeProgram()
-	p.calibrate = func(context.Context, calibrateOptions) (*calibrated, error) {
+	p.calibrate = func(context.Context, calibrateOptions) (*calibratedHardware, error) {
 		return nil, errors.New("no container engine answers")
 	}
-	got, _ := runVerify(t, p, "--quiet")
-	if got.code != exitBroken || got.stderr != "kafkasim: calibration: no container engine answers\n" {
+	got, _ := executeVerify(t, p, "--quiet")
+	if got.code != exitRuntimeError || got.stderr != "kafkasim: calibration: no container engine answers\n" {
 		t.Errorf("exit code %d, stderr %q", got.code, got.stderr)
 	}
 }

@@ -16,7 +16,7 @@ func (s *session) versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version of this program",
-		Args:  arguments(0, 0),
+		Args:  argCountBetween(0, 0),
 		RunE: func(*cobra.Command, []string) error {
 			_, err := fmt.Fprint(s.stdout, versionText())
 			return err
@@ -24,26 +24,26 @@ func (s *session) versionCommand() *cobra.Command {
 	}
 }
 
-// versionText is what `version` and --version print.
+// versionText returns the output of `kafkasim version` and --version.
 func versionText() string {
 	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH, moduleLine(), commitLine())
 }
 
-// moduleLine is the version of the module that `go install` has built, which names its commit; ""
-// of a build in a clone.
+// moduleLine returns a line with the module version recorded by `go install`, which identifies the
+// commit. It returns "" for a development build.
 func moduleLine() string {
-	info, known := debug.ReadBuildInfo()
-	if !known || info.Main.Version == "" || info.Main.Version == "(devel)" {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Main.Version == "" || info.Main.Version == "(devel)" {
 		return ""
 	}
 	return fmt.Sprintf("module %s %s\n", info.Main.Path, info.Main.Version)
 }
 
-// commitLine says which commit the program was built from, or nothing where the
-// build did not record it.
+// commitLine returns a line with the commit that the program was built from, or "" if the build did
+// not record it.
 func commitLine() string {
-	info, known := debug.ReadBuildInfo()
-	if !known {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
 		return ""
 	}
 	var revision, changed string

@@ -8,17 +8,19 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// yearsFlag is --years, of each subcommand that judges a scenario.
+// yearsFlag is the value of --years, which replaces a scenario's duration with a number of years.
+// It is 0 if the flag is not set.
 type yearsFlag int
 
-func (y *yearsFlag) add(cmd *cobra.Command) {
+func (y *yearsFlag) addFlags(cmd *cobra.Command) {
 	cmd.Flags().IntVar((*int)(y), "years", 0, "what a `NUMBER` of years cost, in place of the scenario's duration: with the failures that it draws at random, else with those that its machines usually have")
 }
 
-// over gives scenarios as many years, where somebody asked for them.
-func (y yearsFlag) over(specs []*scenario.Spec) error {
+// applyToAll replaces each spec with one that lasts y years, unless y is 0. It returns a usage
+// error if y is out of range.
+func (y yearsFlag) applyToAll(specs []*scenario.Spec) error {
 	if y < 0 || y > 100 {
-		return usage(fmt.Errorf("--years %d: write a whole number from 1 to 100", int(y)))
+		return usageError(fmt.Errorf("--years %d: write a whole number from 1 to 100", int(y)))
 	}
 	for i := range specs {
 		if y > 0 {
@@ -28,21 +30,22 @@ func (y yearsFlag) over(specs []*scenario.Spec) error {
 	return nil
 }
 
-func (y yearsFlag) overOne(spec **scenario.Spec) error {
+func (y yearsFlag) applyTo(spec **scenario.Spec) error {
 	one := []*scenario.Spec{*spec}
-	err := y.over(one)
+	err := y.applyToAll(one)
 	*spec = one[0]
 	return err
 }
 
-// overSides does so with those sides that are run, and returns them.
-func (y yearsFlag) overSides(sides []side) ([]*scenario.Spec, error) {
+// applyToSides applies --years to the sides of a comparison that are scenarios, and returns their
+// specs.
+func (y yearsFlag) applyToSides(sides []compareSide) ([]*scenario.Spec, error) {
 	var specs []*scenario.Spec
 	for i := range sides {
 		if sides[i].spec == nil {
 			continue
 		}
-		if err := y.overOne(&sides[i].spec); err != nil {
+		if err := y.applyTo(&sides[i].spec); err != nil {
 			return nil, err
 		}
 		specs = append(specs, sides[i].spec)

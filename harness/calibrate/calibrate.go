@@ -1,7 +1,7 @@
-// Package calibrate finds out what a machine's figures are: it measures a healthy
-// Kafka cluster on it at several levels of load, and looks for the hardware
-// profile with which the simulator says the same. Nothing of a run in which
-// anything broke ever enters a profile.
+// Package calibrate estimates the hardware parameters of a machine. It measures a healthy Kafka
+// cluster on the machine at several load levels and searches for the hardware profile with which
+// the simulator reproduces the measurements. Runs in which anything failed are never used for a
+// profile.
 package calibrate
 
 import (
@@ -24,25 +24,26 @@ import (
 )
 
 //go:embed healthy.yaml
-var healthySource []byte
+var healthyScenarioYAML []byte
 
-// formerSource is what was measured until 2026-12-20: what was found of a machine then can
-// still be fitted to.
+// legacyScenarioYAML is the calibration scenario that was used until 2026-12-20. It is kept so that
+// measurements from that time can still be fitted.
 //
 //go:embed healthy-2026-12-17.yaml
-var formerSource []byte
+var legacyScenarioYAML []byte
 
-// Healthy is the scenario that a calibration measures: several levels of load one
-// after the other on one cluster, without a fault.
-func Healthy() *scenario.Spec { return embedded(healthySource) }
+// HealthyScenario returns the scenario that a calibration measures: a sequence of load levels on
+// one cluster, without faults.
+func HealthyScenario() *scenario.Spec { return mustParseScenario(healthyScenarioYAML) }
 
 //go:embed healthy-java.yaml
-var javaSource []byte
+var javaScenarioYAML []byte
 
-// HealthyJava is what Java clients do on the same cluster, to tell what a request costs them.
-func HealthyJava() *scenario.Spec { return embedded(javaSource) }
+// HealthyJavaScenario returns the scenario that runs Java clients on the calibration cluster to
+// measure their CPU cost per request.
+func HealthyJavaScenario() *scenario.Spec { return mustParseScenario(javaScenarioYAML) }
 
-func embedded(source []byte) *scenario.Spec {
+func mustParseScenario(source []byte) *scenario.Spec {
 	spec, problems := scenarios.Parse("calibration", source, nil)
 	if len(problems) > 0 {
 		panic("calibrate: the embedded scenario: " + problems[0].Error())
@@ -50,38 +51,39 @@ func embedded(source []byte) *scenario.Spec {
 	return spec
 }
 
-// healthyAs is Healthy as it was when sha256 was its hash, or nil.
-func healthyAs(sha256 string) *scenario.Spec {
-	for _, source := range [][]byte{healthySource, formerSource} {
-		if spec := embedded(source); spec.SHA256 == sha256 {
+// healthyScenarioByHash returns the version of the calibration scenario with the given SHA-256
+// hash, or nil if there is none.
+func healthyScenarioByHash(sha256 string) *scenario.Spec {
+	for _, source := range [][]byte{healthyScenarioYAML, legacyScenarioYAML} {
+		if spec := mustParseScenario(source); spec.SHA256 == sha256 {
 			return spec
 		}
 	}
 	return nil
 }
 
-// A Measurement is what was seen of one healthy scenario on a real cluster.
+// A Measurement holds the results of running one fault-free scenario on a real cluster.
 type Measurement struct {
-	Spec   *scenario.Spec
-	Set    *result.Set // of at least one repetition
-	Direct Direct
-	Busy   float64 // what AwaitRest returned before it, 0 to 1
+	Spec           *scenario.Spec
+	Set            *result.Set // contains at least one repetition
+	Readings       DirectReadings
+	BackgroundLoad float64 // CPU utilization before the run (0 to 1), from AwaitIdle
 }
 
-// Options are the choices of a calibration.
+// Options configures a calibration.
 type Options struct {
-	Base       scenario.Hardware // what is known before; its figures that are not found stay
-	Simulate   Simulate
+	Base       scenario.Hardware // initial profile; parameters that are not estimated keep its values
+	Simulate   SimulateFunc
 	Seed       uint64
-	Workers    int        // simulations at a time, at least 1; the profile does not depend on it
-	Provenance Provenance // what the caller knows of it; the rest is filled in
-	// Progress is called from one goroutine at a time with how many simulations are
-	// done; may be nil.
+	Workers    int        // concurrent simulations, at least 1; does not affect the result
+	Provenance Provenance // provenance known to the caller; Fit fills in the rest
+	// Progress, if not nil, is called with the number of completed simulations. It is never called
+	// concurrently.
 	Progress func(simulations int)
 }
 
-// Fit finds the profile that measurements of healthy scenarios speak for. The
-// same measurements, options and version give the same profile.
+// Fit returns the hardware profile that best matches measurements of fault-free scenarios. The same
+// measurements, options and program version always give the same profile.
 func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, error) {
 	if len(measurements) == 0 {
 		return nil, errors.New("there is nothing to fit a profile to")
@@ -90,75 +92,77 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 		o.Progress = func(int) {}
 	}
 	p := &Profile{Hardware: o.Base, Provenance: o.Provenance}
-	p.Provenance.Base, p.Provenance.Seed = o.Base.Name, o.Seed
+	p.Provenance.BaseProfile, p.Provenance.Seed = o.Base.Name, o.Seed
 	if p.Provenance.Date == "" {
 		p.Provenance.Date = today()
 	}
-	var direct Direct
+	var readings DirectReadings
 	for _, m := range measurements {
-		if err := healthy(m.Spec, m.Set); err != nil {
+		if err := checkHealthy(m.Spec, m.Set); err != nil {
 			return nil, err
 		}
-		direct.merge(m.Direct)
-		p.Provenance.Machine.Busy = max(p.Provenance.Machine.Busy, m.Busy)
-		p.Provenance.Runs = append(p.Provenance.Runs, runOf(m))
+		readings.merge(m.Readings)
+		p.Provenance.Machine.BackgroundLoad = max(p.Provenance.Machine.BackgroundLoad, m.BackgroundLoad)
+		p.Provenance.Runs = append(p.Provenance.Runs, describeMeasurement(m))
 	}
-	read := direct.apply(&p.Hardware)
-	s := newSearch(o, p.Hardware, read)
+	directParams := readings.apply(&p.Hardware)
+	s := newSearch(o, p.Hardware, directParams)
 	for _, m := range measurements {
 		s.specs = append(s.specs, m.Spec.WithHardware(&s.base))
 		s.repetitions = append(s.repetitions, m.Set.Replications)
-		s.measured = append(s.measured, logs(m.Spec, m.Set)...)
+		s.measured = append(s.measured, logTargetsOf(m.Spec, m.Set)...)
 	}
-	before, chance, err := s.weigh(ctx, measurements)
+	before, stdErrors, err := s.estimateWeights(ctx, measurements)
 	if err != nil {
 		return nil, err
 	}
-	return s.fit(ctx, p, read, before, chance)
+	return s.fitProfile(ctx, p, directParams, before, stdErrors)
 }
 
-// newSearch begins at base, of which what was read is known.
-func newSearch(o Options, base scenario.Hardware, read []Parameter) *search {
-	s := &search{
+// newSearch returns a search that starts at base. The parameters in directParams were measured
+// directly and are not fitted.
+func newSearch(o Options, base scenario.Hardware, directParams []Parameter) *profileSearch {
+	s := &profileSearch{
 		simulate: o.Simulate, workers: o.Workers, seed: o.Seed, base: base, progress: o.Progress,
 		coordinates: slices.DeleteFunc(fittedCoordinates(), func(c coordinate) bool {
-			return slices.ContainsFunc(read, func(p Parameter) bool { return p.Name == c.name })
+			return slices.ContainsFunc(directParams, func(p Parameter) bool { return p.Name == c.name })
 		}),
 	}
-	s.centre = place(&s.base, s.coordinates)
+	s.priorMean = encodeHardware(&s.base, s.coordinates)
 	return s
 }
 
-// fit finds the rest of a profile of which read is known. The figures of the profile
-// that it begins with are before, and chance is the standard error of each measured one.
-func (s *search) fit(ctx context.Context, p *Profile, read []Parameter, before, chance []float64) (*Profile, error) {
-	found, slopes, err := s.run(ctx)
+// fitProfile completes p by fitting all parameters that are not in directParams. before holds the
+// target values predicted by the initial profile, and stdErrors the standard error of each measured
+// target.
+func (s *profileSearch) fitProfile(ctx context.Context, p *Profile, directParams []Parameter, before, stdErrors []float64) (*Profile, error) {
+	found, jacobian, err := s.findBestPoint(ctx)
 	if err != nil {
 		return nil, err
 	}
-	covariance, err := s.covariance(found.simulated, slopes)
+	covariance, err := s.parameterCovariance(found.simulated, jacobian)
 	if err != nil {
 		return nil, err
 	}
-	p.LifeSpread = s.spreadOfLives(found.simulated, slopes)
-	p.Hardware = at(p.Hardware, s.coordinates, found.x)
+	p.RunToRunSpread = s.estimateRunToRunSpread(found.simulated, jacobian)
+	p.Hardware = decodeHardware(p.Hardware, s.coordinates, found.x)
 	p.Hardware.Name += ", calibrated"
-	p.take(s, found.x, covariance, read)
-	// Other random numbers than the search had: what was fitted to their accidents
-	// shows here.
+	p.addParameters(s, found.x, covariance, directParams)
+	// Use a different seed than the search did, so that overfitting to its random numbers shows up
+	// in the residuals.
 	final, err := s.predict(ctx, found.x, finalReplications, s.seed+1)
 	if err != nil {
 		return nil, err
 	}
-	p.Provenance.Simulations = s.done
-	p.points(s, before, s.all(final), chance)
-	p.warnOfMeasurement()
-	p.warn()
+	p.Provenance.Simulations = s.simulationCount
+	p.addPoints(s, before, s.logTargetValues(final), stdErrors)
+	p.addMeasurementWarnings()
+	p.addFitWarnings()
 	return p, nil
 }
 
-// runOf describes a measurement.
-func runOf(m Measurement) Run {
+// describeMeasurement returns the provenance entry for a measurement.
+func describeMeasurement(m Measurement) Run {
 	r := Run{Scenario: m.Spec.Name, SpecSHA256: m.Spec.SHA256, Repetitions: m.Set.Replications, Warnings: m.Set.Warnings}
 	var text bytes.Buffer
 	if err := m.Set.WriteJSON(&text); err == nil {
@@ -168,95 +172,97 @@ func runOf(m Measurement) Run {
 	return r
 }
 
-// weigh simulates the profile that the fit begins with, to see how much a run
-// scatters, and from that how much each figure weighs. It returns the figures of
-// that profile, and the standard error of each measured one.
-func (s *search) weigh(ctx context.Context, measurements []Measurement) (before, chance []float64, err error) {
-	sets, err := s.predict(ctx, s.centre, scatterReplications, s.seed+2)
+// estimateWeights simulates the initial profile to estimate the run-to-run scatter of each target,
+// and derives the targets' weights from it. It returns the target values of the initial profile and
+// the standard error of each measured target.
+func (s *profileSearch) estimateWeights(ctx context.Context, measurements []Measurement) (before, stdErrors []float64, err error) {
+	sets, err := s.predict(ctx, s.priorMean, scatterReplications, s.seed+2)
 	if err != nil {
 		return nil, nil, err
 	}
 	for i, m := range measurements {
 		repetitions := float64(m.Set.Replications)
-		for _, f := range figures(m.Spec) {
+		for _, f := range fitTargets(m.Spec) {
 			sd := f.scatter(sets[i])
-			// Few repetitions know little of their own scatter, and may be alike by luck.
-			if own := f.scatter(m.Set); m.Set.Replications >= 3 && !(own < sd) {
-				sd = own
+			// A few repetitions estimate their own scatter poorly and may agree by chance, so the
+			// measured scatter is used only if it is at least the simulated one.
+			if measuredSD := f.scatter(m.Set); m.Set.Replications >= 3 && !(measuredSD < sd) {
+				sd = measuredSD
 			}
 			if math.IsNaN(sd) {
-				sd = 1 // nothing is known of it: it hardly counts
+				sd = 1 // the scatter is unknown, so give the target very little weight
 			}
-			chance = append(chance, sd/math.Sqrt(repetitions))
-			s.count(i, f, sd)
+			stdErrors = append(stdErrors, sd/math.Sqrt(repetitions))
+			s.addTargetWeight(i, f, sd)
 		}
 	}
-	return s.all(sets), chance, s.enough()
+	return s.logTargetValues(sets), stdErrors, s.checkEnoughData()
 }
 
-// count says what a figure of measurement i counts of which one replication scatters by
-// sd.
-func (s *search) count(i int, f figure, sd float64) {
-	times := 0.0 // that the scenario was measured: how far off the model may be is the same each time
+// addTargetWeight appends the standard deviation and the weight of target f of measurement i. sd is
+// the target's scatter in a single replication.
+func (s *profileSearch) addTargetWeight(i int, f fitTarget, sd float64) {
+	times := 0.0 // measurements of this scenario; they share one model error
 	for k := range s.specs {
-		if s.first(k) == s.first(i) {
+		if s.firstSpecIndex(k) == s.firstSpecIndex(i) {
 			times++
 		}
 	}
-	s.sigma = append(s.sigma, math.Sqrt(sd*sd/float64(s.repetitions[i])+sd*sd/searchReplications+f.slack*f.slack))
+	s.sigma = append(s.sigma, math.Sqrt(sd*sd/float64(s.repetitions[i])+sd*sd/refineReplications+f.modelError*f.modelError))
 	s.weights = append(s.weights, f.weight/times)
 }
 
-// enough refuses to look for more than there are figures.
-func (s *search) enough() error {
-	seen := 0
+// checkEnoughData returns an error if there are fewer measured targets than parameters to fit.
+func (s *profileSearch) checkEnoughData() error {
+	available := 0
 	for _, v := range s.measured {
 		if !math.IsNaN(v) {
-			seen++
+			available++
 		}
 	}
-	if seen < len(s.coordinates) {
-		return fmt.Errorf("the measurement has %d figures to fit to where %d are needed", seen, len(s.coordinates))
+	if available < len(s.coordinates) {
+		return fmt.Errorf("the measurement has %d figures to fit to where %d are needed", available, len(s.coordinates))
 	}
 	return nil
 }
 
-// knownShare is the part of a parameter's variance that the measurements have to
-// take away for it to be called identified.
-const knownShare = 0.75
+// minVarianceReduction is the fraction of a parameter's prior variance that the measurements must
+// remove for the parameter to count as identified.
+const minVarianceReduction = 0.75
 
-// take notes the parameters, those of the fit first.
-func (p *Profile) take(s *search, x []float64, covariance *mat.SymDense, read []Parameter) {
-	fitted := len(s.coordinates)
-	p.Covariance = make([][]float64, fitted+len(read))
+// addParameters stores the parameters and their covariance in the profile, with the fitted
+// parameters first.
+func (p *Profile) addParameters(s *profileSearch, x []float64, covariance *mat.SymDense, directParams []Parameter) {
+	fittedCount := len(s.coordinates)
+	p.Covariance = make([][]float64, fittedCount+len(directParams))
 	for i := range p.Covariance {
-		p.Covariance[i] = make([]float64, fitted+len(read))
+		p.Covariance[i] = make([]float64, fittedCount+len(directParams))
 	}
 	for i, c := range s.coordinates {
 		variance := covariance.At(i, i)
 		p.Parameters = append(p.Parameters, Parameter{
-			Name: c.name, Before: math.Exp(s.centre[i]), After: math.Exp(x[i]), Deviation: math.Sqrt(variance), Source: Fitted,
-			Identified: 1-variance/(c.prior*c.prior) >= knownShare,
+			Name: c.name, InitialValue: math.Exp(s.priorMean[i]), Value: math.Exp(x[i]), StdError: math.Sqrt(variance), Source: SourceFitted,
+			Identified: 1-variance/(c.priorSD*c.priorSD) >= minVarianceReduction,
 		})
 		for k := range s.coordinates {
 			p.Covariance[i][k] = covariance.At(i, k)
 		}
 	}
-	for i := range read {
-		p.Parameters = append(p.Parameters, read[i])
-		p.Covariance[fitted+i][fitted+i] = read[i].Deviation * read[i].Deviation
+	for i := range directParams {
+		p.Parameters = append(p.Parameters, directParams[i])
+		p.Covariance[fittedCount+i][fittedCount+i] = directParams[i].StdError * directParams[i].StdError
 	}
 }
 
-// points notes every figure that was compared.
-func (p *Profile) points(s *search, before, fitted, chance []float64) {
+// addPoints stores the measured and predicted values of every target that was compared.
+func (p *Profile) addPoints(s *profileSearch, before, fitted, stdErrors []float64) {
 	i := 0
 	for _, spec := range s.specs {
-		for _, f := range figures(spec) {
+		for _, f := range fitTargets(spec) {
 			if !math.IsNaN(s.measured[i]) && !math.IsNaN(fitted[i]) {
 				p.Points = append(p.Points, Point{
 					Scenario: spec.Name, Metric: f.metric, Statistic: f.statistic,
-					Measured: math.Exp(s.measured[i]), Before: math.Exp(before[i]), Fitted: math.Exp(fitted[i]), Error: chance[i],
+					Measured: math.Exp(s.measured[i]), Initial: math.Exp(before[i]), Fitted: math.Exp(fitted[i]), StdError: stdErrors[i],
 				})
 			}
 			i++
@@ -264,20 +270,20 @@ func (p *Profile) points(s *search, before, fitted, chance []float64) {
 	}
 }
 
-// poor is a residual that makes a fit one to be warned of.
-const poor = 0.25
+// poorFitResidual is the relative residual above which a fit gets a warning.
+const poorFitResidual = 0.25
 
-// crowded is the share of a machine's processors in the brokers' hands from which its
-// latencies are mostly waits for a processor. In the accuracy study brokers had 45 to
-// 64 % where 91 % of the predictions held, and 72 % where 85 % did.
-const crowded = 0.65
+// cpuContentionThreshold is the fraction of a machine's cores used by brokers above which latencies
+// are dominated by waiting for a CPU. In the accuracy study, 91% of the predictions held when
+// brokers used 45 to 64% of the cores, and 85% held when they used 72%.
+const cpuContentionThreshold = 0.65
 
-// bound is a correlation from which two parameters are known only together.
-const bound = 0.9
+// highCorrelation is the correlation above which two parameters cannot be estimated separately.
+const highCorrelation = 0.9
 
-// warnOfMeasurement says what was wrong while the cluster was measured.
-func (p *Profile) warnOfMeasurement() {
-	if busy := p.Provenance.Machine.Busy; busy > 1-atRest {
+// addMeasurementWarnings adds warnings about problems that occurred while the cluster was measured.
+func (p *Profile) addMeasurementWarnings() {
+	if busy := p.Provenance.Machine.BackgroundLoad; busy > 1-minIdleFraction {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("something else had %.0f %% of the machine's processors when the measurement began: "+
 			"the profile is that of a busy machine", 100*busy))
 	}
@@ -292,50 +298,51 @@ func (p *Profile) warnOfMeasurement() {
 		}
 		if n := len(disturbances); n > 0 {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("the measurement of %s was disturbed, %s%s; leave the machine to it and calibrate again",
-				r.Scenario, disturbances[0], more(n-1)))
+				r.Scenario, disturbances[0], andMoreSuffix(n-1)))
 		}
 	}
 }
 
-// warnOfCrowding says that the machine is too slow for what is measured on it.
-func (p *Profile) warnOfCrowding() {
-	most, cores := 0.0, float64(p.Provenance.Machine.Cores)
+// addCPUContentionWarning adds a warning if the machine is too slow for the calibration load.
+func (p *Profile) addCPUContentionWarning() {
+	peakCores, cores := 0.0, float64(p.Provenance.Machine.Cores)
 	for i := range p.Points {
-		if p.Points[i].Metric == processorsInUse {
-			most = max(most, p.Points[i].Measured)
+		if p.Points[i].Metric == coresInUseMetric {
+			peakCores = max(peakCores, p.Points[i].Measured)
 		}
 	}
-	if most > crowded*cores {
+	if peakCores > cpuContentionThreshold*cores {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("brokers alone kept %.1f of %.0f processors busy: on so slow a machine latencies are mostly waits "+
-			"for a processor, which are predicted less well; use a quicker one, or one with more processors", most, cores))
+			"for a processor, which are predicted less well; use a quicker one, or one with more processors", peakCores, cores))
 	}
 }
 
-// warn says in plain words what a reader should not miss.
-func (p *Profile) warn() {
-	p.warnOfCrowding()
-	off, worst := 0, 0
+// addFitWarnings adds warnings about CPU contention, a poor fit, and parameters that are
+// unidentified or highly correlated.
+func (p *Profile) addFitWarnings() {
+	p.addCPUContentionWarning()
+	poorCount, worst := 0, 0
 	for i := range p.Points {
-		if math.Abs(p.Points[i].Residual()) > poor {
-			off++
+		if math.Abs(p.Points[i].Residual()) > poorFitResidual {
+			poorCount++
 		}
 		if math.Abs(p.Points[i].Residual()) > math.Abs(p.Points[worst].Residual()) {
 			worst = i
 		}
 	}
-	if off > 0 {
+	if poorCount > 0 {
 		w := &p.Points[worst]
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the fit is poor: %d of %d figures are more than %.0f %% off, most of all the %s of %s, "+
-			"measured %s and simulated %s", off, len(p.Points), 100*poor, w.Statistic, w.Metric, w.text(w.Measured), w.text(w.Fitted)))
+			"measured %s and simulated %s", poorCount, len(p.Points), 100*poorFitResidual, w.Statistic, w.Metric, w.formatValue(w.Measured), w.formatValue(w.Fitted)))
 	}
 	for i := range p.Parameters {
 		a := &p.Parameters[i]
 		if !a.Identified {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("%s is not identified by the measurements: it is mostly what %s has it to be", a.Name, p.Provenance.Base))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s is not identified by the measurements: it is mostly what %s has it to be", a.Name, p.Provenance.BaseProfile))
 		}
 		for k := range i {
 			b := &p.Parameters[k]
-			if r := p.Covariance[i][k] / (a.Deviation * b.Deviation); math.Abs(r) > bound {
+			if r := p.Covariance[i][k] / (a.StdError * b.StdError); math.Abs(r) > highCorrelation {
 				p.Warnings = append(p.Warnings, fmt.Sprintf("%s and %s are known only together (correlation %.2f)", b.Name, a.Name, r))
 			}
 		}

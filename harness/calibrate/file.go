@@ -14,39 +14,39 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// calibration is what a profile's file holds beside the figures: JSON in a block
-// of text, of which the scenario language reads nothing.
-type calibration struct {
-	Parameters []Parameter `json:"parameters"`
-	Covariance [][]float64 `json:"covariance"` // of the logarithms of the parameters
-	Points     []Point     `json:"points"`
-	LifeSpread float64     `json:"life_spread"`
-	Provenance Provenance  `json:"provenance"`
-	Warnings   []string    `json:"warnings"`
+// calibrationData is the part of a profile file that follows the hardware parameters. It is stored
+// as JSON in a YAML text block, which the scenario parser ignores.
+type calibrationData struct {
+	Parameters     []Parameter `json:"parameters"`
+	Covariance     [][]float64 `json:"covariance"` // covariance of the parameters' logarithms
+	Points         []Point     `json:"points"`
+	RunToRunSpread float64     `json:"life_spread"`
+	Provenance     Provenance  `json:"provenance"`
+	Warnings       []string    `json:"warnings"`
 }
 
-// Write writes the profile as a file that parse.ParseHardware and Read read:
-// the figures as the language has them, each found one with its error, and the
-// calibration below.
+// Write writes the profile in the format that scenarios.ParseHardware and Read accept. The hardware
+// parameters come first, with the uncertainty of each estimated one, followed by the calibration
+// data.
 func (p *Profile) Write(w io.Writer) error {
 	var out bytes.Buffer
 	comment := func(format string, args ...any) {
 		out.WriteString(strings.TrimRight("# "+fmt.Sprintf(format, args...), " ") + "\n")
 	}
-	from := &p.Provenance
-	comment("A machine as kafkasim %s calibrated it on %s, from healthy runs only.", from.Program, from.Date)
-	comment("%s", from.Machine)
-	if kafka := from.brokers(); kafka != "" {
+	provenance := &p.Provenance
+	comment("A machine as kafkasim %s calibrated it on %s, from healthy runs only.", provenance.ProgramVersion, provenance.Date)
+	comment("%s", provenance.Machine)
+	if kafka := provenance.describeKafka(); kafka != "" {
 		comment("%s", kafka)
 	}
-	comment("What was not found is as in %s. Factors are 95 %% intervals to both sides.", p.Provenance.Base)
+	comment("What was not found is as in %s. Factors are 95 %% intervals to both sides.", p.Provenance.BaseProfile)
 	for _, warning := range p.Warnings {
 		comment("Warning: %s.", strings.TrimSuffix(warning, "."))
 	}
-	if err := scenario.WriteHardware(&out, &p.Hardware, p.notes()); err != nil {
+	if err := scenario.WriteHardware(&out, &p.Hardware, p.parameterNotes()); err != nil {
 		return err
 	}
-	text, err := p.calibration()
+	text, err := p.calibrationJSON()
 	if err != nil {
 		return fmt.Errorf("write the calibration: %w", err)
 	}
@@ -58,15 +58,15 @@ func (p *Profile) Write(w io.Writer) error {
 	return err
 }
 
-// calibration is what is below the figures: JSON with an entry of each list a line.
-func (p *Profile) calibration() (string, error) {
+// calibrationJSON returns the calibration data as JSON, with one list entry per line.
+func (p *Profile) calibrationJSON() (string, error) {
 	var out strings.Builder
-	var failed error
-	field := func(before, name string, entries ...any) {
-		fmt.Fprintf(&out, "%s%q: [\n", before, name)
+	var marshalErr error
+	writeList := func(prefix, name string, entries ...any) {
+		fmt.Fprintf(&out, "%s%q: [\n", prefix, name)
 		for i, entry := range entries {
 			text, err := json.Marshal(entry)
-			failed = errors.Join(failed, err)
+			marshalErr = errors.Join(marshalErr, err)
 			out.WriteString(" " + string(text))
 			if i < len(entries)-1 {
 				out.WriteByte(',')
@@ -75,16 +75,16 @@ func (p *Profile) calibration() (string, error) {
 		}
 		out.WriteByte(']')
 	}
-	field("{", "parameters", entries(p.Parameters)...)
-	field(",\n", "covariance", entries(p.Covariance)...)
-	field(",\n", "points", entries(p.Points)...)
-	field(",\n", "warnings", entries(p.Warnings)...)
+	writeList("{", "parameters", toAnySlice(p.Parameters)...)
+	writeList(",\n", "covariance", toAnySlice(p.Covariance)...)
+	writeList(",\n", "points", toAnySlice(p.Points)...)
+	writeList(",\n", "warnings", toAnySlice(p.Warnings)...)
 	provenance, err := json.Marshal(p.Provenance)
-	fmt.Fprintf(&out, ",\n\"life_spread\": %g,\n\"provenance\": %s}\n", p.LifeSpread, provenance)
-	return out.String(), errors.Join(failed, err)
+	fmt.Fprintf(&out, ",\n\"life_spread\": %g,\n\"provenance\": %s}\n", p.RunToRunSpread, provenance)
+	return out.String(), errors.Join(marshalErr, err)
 }
 
-func entries[T any](list []T) []any {
+func toAnySlice[T any](list []T) []any {
 	all := make([]any, len(list))
 	for i := range list {
 		all[i] = list[i]
@@ -92,31 +92,32 @@ func entries[T any](list []T) []any {
 	return all
 }
 
-// notes say beside each figure where it comes from.
-func (p *Profile) notes() map[string]string {
+// parameterNotes returns, for each hardware key, a comment that gives the source and the
+// uncertainty of its value.
+func (p *Profile) parameterNotes() map[string]string {
 	notes := map[string]string{"cores": "of the machine"}
 	for i := range p.Parameters {
 		q := &p.Parameters[i]
-		note := fmt.Sprintf("%s, within a factor of %.2f", q.Source, q.Factor())
-		if q.Source == ReadOff {
-			note = fmt.Sprintf("%s, within a factor of %.2f", q.timesRead(), q.Factor())
+		note := fmt.Sprintf("%s, within a factor of %.2f", q.Source, q.UncertaintyFactor())
+		if q.Source == SourceDirect {
+			note = fmt.Sprintf("%s, within a factor of %.2f", q.formatReadingCount(), q.UncertaintyFactor())
 		}
 		if !q.Identified {
 			note += ", not identified"
 		}
-		for _, key := range keysOf(q.Name) {
+		for _, key := range hardwareKeysOf(q.Name) {
 			notes[key] = note
 		}
 	}
 	return notes
 }
 
-// keysOf are the keys of the language that a parameter has a part in. A spread
-// stands at the 99th percentile.
-func keysOf(parameter string) []string {
-	law, isSpread := strings.CutSuffix(parameter, "_spread")
-	keys := []string{law}
-	if law == "rtt" {
+// hardwareKeysOf returns the keys of the hardware file that a parameter affects. A spread parameter
+// maps to the key of the 99th percentile.
+func hardwareKeysOf(parameter string) []string {
+	base, isSpread := strings.CutSuffix(parameter, "_spread")
+	keys := []string{base}
+	if base == "rtt" {
 		keys = []string{"rtt_same_rack", "rtt_cross_rack"}
 	}
 	if isSpread {
@@ -127,79 +128,80 @@ func keysOf(parameter string) []string {
 	return keys
 }
 
-// Read reads a profile's file. One without a calibration, such as those that come
-// with the program, is a profile that is taken to be certain. The error names the
-// first problem and their number.
+// Read parses a profile file. A file without calibration data, such as a built-in profile, is
+// treated as having no uncertainty. The error describes the first problem and the number of further
+// problems.
 func Read(name string, source []byte) (*Profile, error) {
 	h, text, problems := parse.ParseHardware(name, source)
 	if len(problems) > 0 {
-		return nil, fmt.Errorf("%w%s", problems[0], more(len(problems)-1))
+		return nil, fmt.Errorf("%w%s", problems[0], andMoreSuffix(len(problems)-1))
 	}
 	p := &Profile{Hardware: *h}
 	if text == "" {
 		return p, nil
 	}
-	c := calibration{LifeSpread: lifeSpread} // of a file that is older than this figure
+	c := calibrationData{RunToRunSpread: priorRunToRunSpread} // default for files written before this field existed
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return nil, fmt.Errorf("%s: the calibration is not as kafkasim writes it: %w; calibrate again, or remove it", name, err)
 	}
-	if err := c.check(h); err != nil {
+	if err := c.validate(h); err != nil {
 		return nil, fmt.Errorf("%s: the calibration: %w; calibrate again, or remove it", name, err)
 	}
-	p.Parameters, p.Covariance, p.Points, p.LifeSpread = c.Parameters, c.Covariance, c.Points, c.LifeSpread
+	p.Parameters, p.Covariance, p.Points, p.RunToRunSpread = c.Parameters, c.Covariance, c.Points, c.RunToRunSpread
 	p.Provenance, p.Warnings = c.Provenance, c.Warnings
 	return p, nil
 }
 
-func more(n int) string {
+func andMoreSuffix(n int) string {
 	if n == 0 {
 		return ""
 	}
 	return fmt.Sprintf(" (and %d more)", n)
 }
 
-// check finds what Draws could not work with, and figures that were changed by
-// hand since: the draws would be of another machine.
-func (c *calibration) check(h *scenario.Hardware) error {
-	if !(c.LifeSpread >= 0) || math.IsInf(c.LifeSpread, 0) {
-		return fmt.Errorf("life_spread is %g", c.LifeSpread)
+// validate rejects calibration data that SampleHardware cannot use. It also rejects parameters that
+// were edited by hand after the calibration, because the samples would describe a different
+// machine.
+func (c *calibrationData) validate(h *scenario.Hardware) error {
+	if !(c.RunToRunSpread >= 0) || math.IsInf(c.RunToRunSpread, 0) {
+		return fmt.Errorf("life_spread is %g", c.RunToRunSpread)
 	}
 	if len(c.Covariance) != len(c.Parameters) {
 		return fmt.Errorf("%d parameters have %d rows of covariance", len(c.Parameters), len(c.Covariance))
 	}
 	for i := range c.Parameters {
 		q := &c.Parameters[i]
-		known, found := coordinateNamed(q.Name)
+		coord, found := coordinateByName(q.Name)
 		switch {
 		case !found:
 			return fmt.Errorf("there is no parameter %s", q.Name)
 		case len(c.Covariance[i]) != len(c.Parameters):
 			return fmt.Errorf("%s has %d entries of covariance for %d parameters", q.Name, len(c.Covariance[i]), len(c.Parameters))
-		case !(q.After > 0) || math.IsInf(q.After, 0) || !(q.Deviation >= 0):
-			return fmt.Errorf("%s is %g with a deviation of %g", q.Name, q.After, q.Deviation)
+		case !(q.Value > 0) || math.IsInf(q.Value, 0) || !(q.StdError >= 0):
+			return fmt.Errorf("%s is %g with a deviation of %g", q.Name, q.Value, q.StdError)
 		}
-		if x := known.get(h); math.Abs(x-math.Log(q.After)) > sameAs {
-			return fmt.Errorf("%s is %s in the figures and %s where they were found", q.Name, quantity(q.Name, math.Exp(x)), quantity(q.Name, q.After))
+		if x := coord.get(h); math.Abs(x-math.Log(q.Value)) > logTolerance {
+			return fmt.Errorf("%s is %s in the figures and %s where they were found", q.Name, formatParameter(q.Name, math.Exp(x)), formatParameter(q.Name, q.Value))
 		}
 	}
 	return nil
 }
 
-// sameAs is how far apart two logarithms of one figure may be that went through a
-// file: times are written to the nanosecond, of a microsecond at least.
-const sameAs = 2e-3
+// logTolerance is the largest difference in a parameter's logarithm that writing and reading a file
+// can cause. Durations are at least a microsecond and are rounded to nanoseconds.
+const logTolerance = 2e-3
 
-// quantity is a parameter's value for a person.
-func quantity(parameter string, value float64) string {
+// formatParameter formats a parameter's value for display.
+func formatParameter(parameter string, value float64) string {
 	if strings.HasSuffix(parameter, "_spread") || parameter == "cpu_idle" || parameter == "cpu_other" {
 		return fmt.Sprintf("%.3g", value)
 	}
-	return spanText(value)
+	return formatNanoseconds(value)
 }
 
-// spanText writes ns with three digits.
-func spanText(ns float64) string {
-	const rounded = 0.9995 // what is so near to a unit is written as one
+// formatNanoseconds formats a duration in nanoseconds with three significant digits.
+func formatNanoseconds(ns float64) string {
+	const rounded = 0.9995 // values this close to the next unit are printed in that unit
 	switch {
 	case ns >= rounded*float64(time.Second):
 		return fmt.Sprintf("%.3g s", ns/1e9)

@@ -13,12 +13,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestProfilesComeBackFromTheirFiles(t *testing.T) {
+func TestProfileFileRoundTrip(t *testing.T) {
 	t.Parallel()
-	m := measureBy(t, imagined, Healthy(), another(t))
-	p := fitTo(t, options(t, imagined, 2), m)
+	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), trueHardware(t))
+	p := mustFit(t, testOptions(t, fakeSimulate, 2), m)
 	p.Hardware.Name = "mine"
-	text := written(t, p)
+	text := profileFileText(t, p)
 	got, err := Read("dir/mine.yaml", []byte(text))
 	if err != nil {
 		t.Fatal(err)
@@ -26,7 +26,7 @@ func TestProfilesComeBackFromTheirFiles(t *testing.T) {
 	if diff := cmp.Diff(p, got); diff != "" {
 		t.Errorf("it comes back otherwise: %s", diff)
 	}
-	if !slices.Equal(p.Draws(5, 1), got.Draws(5, 1)) {
+	if !slices.Equal(p.SampleHardware(5, 1), got.SampleHardware(5, 1)) {
 		t.Error("its draws are others")
 	}
 	h, _, problems := parse.ParseHardware("mine.yaml", []byte(text))
@@ -44,23 +44,23 @@ func TestProfilesComeBackFromTheirFiles(t *testing.T) {
 	}
 }
 
-func TestShippedProfilesAreCertain(t *testing.T) {
+func TestBuiltInProfilesHaveNoUncertainty(t *testing.T) {
 	t.Parallel()
 	source, _ := scenario.HardwareSource("m7g.xlarge")
 	p, err := Read("m7g.xlarge", source)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, d := range p.Draws(3, 1) {
+	for _, d := range p.SampleHardware(3, 1) {
 		if d != p.Hardware {
 			t.Errorf("a draw is %+v", d)
 		}
 	}
 }
 
-func TestBrokenProfiles(t *testing.T) {
+func TestReadRejectsInvalidProfiles(t *testing.T) {
 	t.Parallel()
-	good := written(t, fitTo(t, options(t, imagined, 2), measureBy(t, imagined, Healthy(), another(t))))
+	good := profileFileText(t, mustFit(t, testOptions(t, fakeSimulate, 2), simulateMeasurement(t, fakeSimulate, HealthyScenario(), trueHardware(t))))
 	replace := func(old, with string) string {
 		if !strings.Contains(good, old) {
 			t.Fatalf("the file has no %q", old)
@@ -68,9 +68,9 @@ func TestBrokenProfiles(t *testing.T) {
 		return strings.Replace(good, old, with, 1)
 	}
 	begin := strings.Index(good, "\ncpu_per_mb: ") + 1
-	figure := good[begin : begin+strings.IndexByte(good[begin:], '\n')]
+	paramLine := good[begin : begin+strings.IndexByte(good[begin:], '\n')]
 	for _, c := range []struct{ source, want string }{
-		{replace(figure, "cpu_per_mb: 1 ms"), "p.yaml: the calibration: cpu_per_mb is 1 ms in the figures and "},
+		{replace(paramLine, "cpu_per_mb: 1 ms"), "p.yaml: the calibration: cpu_per_mb is 1 ms in the figures and "},
 		{replace(`{"name":"wakeup"`, `{"name":"wakeups"`), "p.yaml: the calibration: there is no parameter wakeups; calibrate again, or remove it"},
 		{replace(`"covariance": [`, `"covariance": [[1],`), "p.yaml: the calibration: 11 parameters have 12 rows of covariance"},
 		{replace(`{"parameters"`, `"parameters"`), "p.yaml: the calibration is not as kafkasim writes it: "},
@@ -82,13 +82,13 @@ func TestBrokenProfiles(t *testing.T) {
 	}
 }
 
-func TestWordsOfACalibration(t *testing.T) {
+func TestWriteTextFormatsCalibrationReport(t *testing.T) {
 	t.Parallel()
 	p := &Profile{
 		Parameters: []Parameter{
-			{Name: "cpu_per_request", Before: 120e3, After: 250e3, Deviation: 0.05, Source: Fitted, Identified: true},
-			{Name: "rtt_spread", Before: 0.3, After: 0.31, Deviation: 0.4, Source: Fitted},
-			{Name: "clean_load", Before: 2e9, After: 3.5e9, Deviation: 0.2, Source: ReadOff, Readings: 4, Identified: true},
+			{Name: "cpu_per_request", InitialValue: 120e3, Value: 250e3, StdError: 0.05, Source: SourceFitted, Identified: true},
+			{Name: "rtt_spread", InitialValue: 0.3, Value: 0.31, StdError: 0.4, Source: SourceFitted},
+			{Name: "clean_load", InitialValue: 2e9, Value: 3.5e9, StdError: 0.2, Source: SourceDirect, ReadingCount: 4, Identified: true},
 		},
 		Points: []Point{
 			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p50", Measured: 1e-3, Fitted: 1.1e-3},
@@ -117,9 +117,9 @@ warning: something
 	}
 }
 
-// TestStoredProfilesAreFittedAgain: the calibrations of format 1 are known by the hash of
-// what they measured.
-func TestStoredProfilesAreFittedAgain(t *testing.T) {
+// TestStoredProfilesReferToKnownScenarios checks that the scenario hash in each stored calibration
+// of format 1 is still recognized, so that the profile can be refitted.
+func TestStoredProfilesReferToKnownScenarios(t *testing.T) {
 	for _, study := range []string{"2026-12-17-sitting-4", "2026-12-20-sitting-9", "2026-12-23-java"} {
 		path := filepath.Join("..", "..", "reports", "studies", "accuracy", study, "profile.yaml")
 		source, err := os.ReadFile(path)
@@ -131,7 +131,7 @@ func TestStoredProfilesAreFittedAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, run := range p.Provenance.Runs {
-			if healthyAs(run.SpecSHA256) == nil {
+			if healthyScenarioByHash(run.SpecSHA256) == nil {
 				t.Errorf("%s: nobody knows the calibration %.12s", path, run.SpecSHA256)
 			}
 		}

@@ -10,104 +10,105 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Profile is a machine as a calibration found it.
+// A Profile is the result of calibrating a machine: its hardware parameters and their uncertainty.
 type Profile struct {
 	Hardware   scenario.Hardware
 	Parameters []Parameter
-	// Covariance is that of the parameters, in their order, each on the scale of its
-	// logarithm.
+	// Covariance is the covariance matrix of the logarithms of Parameters, in the same order.
 	Covariance [][]float64
 	Points     []Point
-	// LifeSpread is by how much one life of a cluster differs from the next: the
-	// standard deviation of the logarithms of what ofLife names.
-	LifeSpread float64
-	Provenance Provenance
-	Warnings   []string
+	// RunToRunSpread is how much one run of a cluster differs from the next, as the standard
+	// deviation of the logarithm of the CPU-bound parameters (see variesBetweenRuns).
+	RunToRunSpread float64
+	Provenance     Provenance
+	Warnings       []string
 }
 
-// A Parameter is a figure of a profile that the calibration found: a time in ns,
-// under a name that ends in _spread the standard deviation of the logarithms of a
-// law's values, or cpu_idle and cpu_other, numbers of processors.
+// A Parameter is a hardware parameter that the calibration estimated. Its value is a duration in
+// nanoseconds, with two exceptions. Names that end in _spread hold the standard deviation of the
+// logarithms of a latency distribution, and cpu_idle and cpu_other hold numbers of cores.
 type Parameter struct {
-	Name   string  `json:"name"`
-	Before float64 `json:"before"` // 0: the profile that it began with had no such thing
-	After  float64 `json:"after"`
-	// Deviation is the standard error of the logarithm of After.
-	Deviation float64 `json:"deviation"`
-	Source    Source  `json:"source"`
-	Readings  int     `json:"readings,omitempty"` // of one that was read
-	// Identified says that the measurements rule it, and not what was thought
-	// before: they took away at least three quarters of its variance.
+	Name         string  `json:"name"`
+	InitialValue float64 `json:"before"` // 0 if the initial profile did not have this parameter
+	Value        float64 `json:"after"`
+	// StdError is the standard error of the logarithm of Value.
+	StdError     float64 `json:"deviation"`
+	Source       Source  `json:"source"`
+	ReadingCount int     `json:"readings,omitempty"` // set only for directly measured parameters
+	// Identified reports whether the value is determined by the measurements rather than by the
+	// prior. This requires the measurements to remove at least three quarters of the prior
+	// variance.
 	Identified bool `json:"identified"`
 }
 
-// Source is where a figure comes from.
+// Source describes how a parameter's value was obtained.
 type Source string
 
-// The sources of a figure.
+// Possible values of Source.
 const (
-	Fitted  Source = "fitted" // to healthy latencies, by simulating them
-	ReadOff Source = "read"   // off the cluster, without a model
+	SourceFitted Source = "fitted" // fitted to the latencies of a healthy cluster by simulation
+	SourceDirect Source = "read"   // measured directly on the cluster, without a model
 )
 
-// Factor is by what a figure may be off to both sides at 95 %: 1.2 is 20 %.
-func (p *Parameter) Factor() float64 { return math.Exp(1.96 * p.Deviation) }
+// UncertaintyFactor returns the half-width of the parameter's 95% confidence interval as a factor.
+// A value of 1.2 means 20% in either direction.
+func (p *Parameter) UncertaintyFactor() float64 { return math.Exp(1.96 * p.StdError) }
 
-// timesRead says in words how often a figure was read.
-func (p *Parameter) timesRead() string {
-	if p.Readings == 1 {
+// formatReadingCount returns the number of readings as text, such as "read 3 times".
+func (p *Parameter) formatReadingCount() string {
+	if p.ReadingCount == 1 {
 		return "read once"
 	}
-	return fmt.Sprintf("read %d times", p.Readings)
+	return fmt.Sprintf("read %d times", p.ReadingCount)
 }
 
-// farthest is how many standard errors a draw leaves the profile at most: what is
-// beyond was never simulated.
-const farthest = 3
+// maxSampleDeviations limits how many standard errors a hardware sample may lie from the profile.
+// Values beyond that were never simulated during the fit.
+const maxSampleDeviations = 3
 
-// Draws are n machines that the measurements could as well have come from: the
-// profile's parameters from their joint normal law, on the scale of logarithms.
-// They carry the error of the calibration into whatever is predicted with them, and
-// that another cluster has another life: those that were measured, and the one that is
-// predicted.
-// The same seed gives the same draws. A profile without a calibration is drawn as
-// it is.
-func (p *Profile) Draws(n int, seed uint64) []scenario.Hardware {
-	draws := make([]scenario.Hardware, n)
+// SampleHardware returns n hardware profiles that are consistent with the measurements, drawn from
+// the joint normal distribution of the parameters' logarithms. Predictions made with them reflect
+// both the calibration error and the run-to-run variation of the measured clusters and the
+// predicted one.
+//
+// The same seed gives the same samples. For a profile without calibration data, every sample equals
+// the profile.
+func (p *Profile) SampleHardware(n int, seed uint64) []scenario.Hardware {
+	samples := make([]scenario.Hardware, n)
 	coordinates := make([]coordinate, len(p.Parameters))
 	for i := range p.Parameters {
-		c, found := coordinateNamed(p.Parameters[i].Name)
+		c, found := coordinateByName(p.Parameters[i].Name)
 		if !found {
 			panic("calibrate: a profile with the unknown parameter " + p.Parameters[i].Name)
 		}
 		coordinates[i] = c
 	}
-	root := p.root()
+	factor := p.choleskyFactor()
 	stream := rng.New(seed, "calibration", "draws")
-	for i := range draws {
+	for i := range samples {
 		z := make([]float64, len(coordinates))
 		for k := range z {
-			z[k] = min(max(stream.Norm(), -farthest), farthest)
+			z[k] = min(max(stream.Norm(), -maxSampleDeviations), maxSampleDeviations)
 		}
 		x := make([]float64, len(coordinates))
-		life := p.lifeDeviation() * min(max(stream.Norm(), -farthest), farthest)
+		runOffset := p.newRunDeviation() * min(max(stream.Norm(), -maxSampleDeviations), maxSampleDeviations)
 		for k := range x {
-			x[k] = math.Log(p.Parameters[k].After)
-			if ofLife(p.Parameters[k].Name) {
-				x[k] += life
+			x[k] = math.Log(p.Parameters[k].Value)
+			if variesBetweenRuns(p.Parameters[k].Name) {
+				x[k] += runOffset
 			}
 			for l := 0; l <= k; l++ {
-				x[k] += float64(root.At(k, l) * z[l])
+				x[k] += float64(factor.At(k, l) * z[l])
 			}
 		}
-		draws[i] = at(p.Hardware, coordinates, x)
+		samples[i] = decodeHardware(p.Hardware, coordinates, x)
 	}
-	return draws
+	return samples
 }
 
-// root is the lower triangular root of the covariance: that of Cholesky, or where
-// rounding has spoilt the matrix that of its diagonal alone.
-func (p *Profile) root() mat.Matrix {
+// choleskyFactor returns the lower triangular Cholesky factor of the covariance. If rounding has
+// made the matrix indefinite, it ignores the correlations and uses only the diagonal.
+func (p *Profile) choleskyFactor() mat.Matrix {
 	n := len(p.Parameters)
 	if n == 0 {
 		return mat.NewDense(1, 1, nil)
@@ -126,7 +127,7 @@ func (p *Profile) root() mat.Matrix {
 	}
 	d := mat.NewDense(n, n, nil)
 	for i := range n {
-		d.Set(i, i, p.Parameters[i].Deviation)
+		d.Set(i, i, p.Parameters[i].StdError)
 	}
 	return d
 }

@@ -8,33 +8,32 @@ import (
 	"unicode/utf8"
 )
 
-// WriteText writes what the calibration found for a person: the parameters before
-// and after, how certain they are, how near the profile comes to each figure that
-// was measured, and what to be careful about.
+// WriteText writes a human-readable report of the calibration: the initial and estimated parameters
+// with their uncertainty, the residual of each measured value, and any warnings.
 func (p *Profile) WriteText(w io.Writer) error {
 	var out bytes.Buffer
 	rows := [][]string{{"parameter", "before", "after", "95 % interval"}}
 	for i := range p.Parameters {
 		q := &p.Parameters[i]
-		how := string(q.Source)
+		source := string(q.Source)
 		switch {
-		case q.Source == ReadOff:
-			how = q.timesRead()
+		case q.Source == SourceDirect:
+			source = q.formatReadingCount()
 		case !q.Identified:
-			how = "not identified"
+			source = "not identified"
 		}
-		before := quantity(q.Name, q.Before)
-		if q.Before == 0 {
+		before := formatParameter(q.Name, q.InitialValue)
+		if q.InitialValue == 0 {
 			before = "–"
 		}
 		rows = append(rows, []string{
-			q.Name, before, quantity(q.Name, q.After),
-			quantity(q.Name, q.After/q.Factor()) + " … " + quantity(q.Name, q.After*q.Factor()), how,
+			q.Name, before, formatParameter(q.Name, q.Value),
+			formatParameter(q.Name, q.Value/q.UncertaintyFactor()) + " … " + formatParameter(q.Name, q.Value*q.UncertaintyFactor()), source,
 		})
 	}
-	table(&out, rows)
+	writeTable(&out, rows)
 	out.WriteByte('\n')
-	table(&out, p.residuals())
+	writeTable(&out, p.residualRows())
 	for _, warning := range p.Warnings {
 		fmt.Fprintf(&out, "\nwarning: %s\n", warning)
 	}
@@ -42,10 +41,10 @@ func (p *Profile) WriteText(w io.Writer) error {
 	return err
 }
 
-// residuals are what was measured and how far off the profile is, an operating
-// point a row.
-func (p *Profile) residuals() [][]string {
-	kinds := statistics()
+// residualRows returns a table of the measured values and the profile's relative errors, with one
+// row per operating point.
+func (p *Profile) residualRows() [][]string {
+	kinds := statisticNames()
 	head := []string{"measured, simulated more"}
 	for _, k := range kinds {
 		head = append(head, k, "")
@@ -56,7 +55,7 @@ func (p *Profile) residuals() [][]string {
 		row := []string{first.Metric}
 		for _, k := range kinds {
 			if i < len(p.Points) && p.Points[i].Metric == first.Metric && p.Points[i].Scenario == first.Scenario && p.Points[i].Statistic == k {
-				row = append(row, p.Points[i].text(p.Points[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.Points[i].Residual()))
+				row = append(row, p.Points[i].formatValue(p.Points[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.Points[i].Residual()))
 				i++
 			} else {
 				row = append(row, "–", "")
@@ -67,9 +66,9 @@ func (p *Profile) residuals() [][]string {
 	return rows
 }
 
-// table sets rows out in columns, the first to the left and the others to the
-// right.
-func table(out *bytes.Buffer, rows [][]string) {
+// writeTable writes rows as aligned columns. The first column is left-aligned and the others are
+// right-aligned.
+func writeTable(out *bytes.Buffer, rows [][]string) {
 	var widths []int
 	for _, row := range rows {
 		for i, cell := range row {

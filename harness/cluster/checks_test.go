@@ -12,19 +12,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-func (s *site) checkMembers() {
+func (s *clusterFixture) checkNodes() {
 	s.Helper()
 	var ids []int
-	for _, n := range s.c.Nodes() {
+	for _, n := range s.cluster.Nodes() {
 		ids = append(ids, n.ID())
-		if n.Broker() != (n.ID() < firstController) || n.Controller() == n.Broker() || !n.Running() {
-			s.Errorf("%s: broker %v, controller %v, running %v", n, n.Broker(), n.Controller(), n.Running())
+		if n.IsBroker() != (n.ID() < firstControllerID) || n.IsController() == n.IsBroker() || !n.IsRunning() {
+			s.Errorf("%s: broker %v, controller %v, running %v", n, n.IsBroker(), n.IsController(), n.IsRunning())
 		}
 	}
 	if !slices.Equal(ids, []int{1, 2, 3, 101}) {
 		s.Errorf("nodes %v", ids)
 	}
-	kafka, err := kgo.NewClient(kgo.SeedBrokers(s.c.Bootstrap()...))
+	kafka, err := kgo.NewClient(kgo.SeedBrokers(s.cluster.BootstrapServers()...))
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -43,24 +43,24 @@ func (s *site) checkMembers() {
 		}
 	}
 	for _, n := range []*Node{s.node(1), s.node(101)} {
-		if text := s.log(n); !strings.Contains(text, "broker.session.timeout.ms = 3000") {
+		if text := s.nodeLog(n); !strings.Contains(text, "broker.session.timeout.ms = 3000") {
 			s.Errorf("the setting of the scenario has not reached %s", n)
 		}
 	}
 }
 
-// checkFeature asks which level of eligible leader replicas is in force.
-func (s *site) checkFeature(want int16) {
+// checkELRFeatureLevel checks the finalized level of the eligible leader replicas feature.
+func (s *clusterFixture) checkELRFeatureLevel(want int16) {
 	s.Helper()
-	kafka, err := kgo.NewClient(kgo.SeedBrokers(s.c.Bootstrap()...))
+	kafka, err := kgo.NewClient(kgo.SeedBrokers(s.cluster.BootstrapServers()...))
 	if err != nil {
 		s.Fatal(err)
 	}
 	defer kafka.Close()
-	ask := kmsg.NewPtrApiVersionsRequest()
-	ask.Version = 3
-	ask.ClientSoftwareName, ask.ClientSoftwareVersion = "kafkasim", "1"
-	versions, err := ask.RequestWith(s.Context(), kafka)
+	request := kmsg.NewPtrApiVersionsRequest()
+	request.Version = 3
+	request.ClientSoftwareName, request.ClientSoftwareVersion = "kafkasim", "1"
+	versions, err := request.RequestWith(s.Context(), kafka)
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -75,12 +75,12 @@ func (s *site) checkFeature(want int16) {
 	}
 }
 
-func (s *site) checkUsage() {
+func (s *clusterFixture) checkUsage() {
 	s.Helper()
 	n := s.node(1)
 	before := s.usage(n)
-	for range 20 { // each look asks the broker twice
-		if err := n.look(s.Context()); err != nil {
+	for range 20 { // each readiness check sends two requests to the broker
+		if err := n.checkReady(s.Context()); err != nil {
 			s.Fatal(err)
 		}
 	}
@@ -90,16 +90,16 @@ func (s *site) checkUsage() {
 		s.Errorf("used %+v, and after 40 requests %+v", before, after)
 	}
 	pid := n.podPID
-	n.podPID = 0 // as if the engine were on another machine
-	asked := s.usage(n)
+	n.podPID = 0 // simulate an engine on another machine
+	fromEngine := s.usage(n)
 	n.podPID = pid
 	last := s.usage(n)
-	if asked.ClientIn < after.ClientIn || asked.ClientIn > last.ClientIn || asked.InternalOut < after.InternalOut || asked.InternalOut > last.InternalOut {
-		s.Errorf("the engine says %+v, between %+v and %+v", asked, after, last)
+	if fromEngine.ClientIn < after.ClientIn || fromEngine.ClientIn > last.ClientIn || fromEngine.InternalOut < after.InternalOut || fromEngine.InternalOut > last.InternalOut {
+		s.Errorf("the engine says %+v, between %+v and %+v", fromEngine, after, last)
 	}
 }
 
-func (s *site) usage(n *Node) Usage {
+func (s *clusterFixture) usage(n *Node) Usage {
 	s.Helper()
 	u, err := n.Usage(s.Context())
 	if err != nil {
@@ -108,23 +108,23 @@ func (s *site) usage(n *Node) Usage {
 	return u
 }
 
-func (s *site) checkKillAndStart() {
+func (s *clusterFixture) checkKillAndStart() {
 	s.Helper()
 	n, peer := s.node(3), s.node(1)
 	used := s.usage(n)
 	before := time.Now()
 	at, err := n.Kill(s.Context())
-	s.did("the kill", before, at, err)
-	ended, err := n.Exited(s.Context())
-	s.did("the end", at, ended, err)
-	if n.Running() {
+	s.checkActionTime("the kill", before, at, err)
+	ended, err := n.WaitForExit(s.Context())
+	s.checkActionTime("the end", at, ended, err)
+	if n.IsRunning() {
 		s.Error("a killed broker runs")
 	}
 	if _, err := n.Kill(s.Context()); err == nil {
 		s.Error("a dead process was killed")
 	}
-	s.wantReach(peer, n, internalPort, "refused")
-	if !s.c.Proxied() {
+	s.checkPortState(peer, n, internalPort, "refused")
+	if !s.cluster.IsProxied() {
 		if err := s.dial(n); err == nil {
 			s.Error("a killed broker's published port accepts a connection")
 		}
@@ -134,113 +134,114 @@ func (s *site) checkKillAndStart() {
 	}
 	before = time.Now()
 	at, err = n.Start(s.Context())
-	s.did("the start", before, at, err)
+	s.checkActionTime("the start", before, at, err)
 	if _, err := n.Start(s.Context()); err == nil {
 		s.Error("a running broker was started")
 	}
-	s.ready()
+	s.awaitReady()
 	if now := s.usage(n); now.CPU <= used.CPU || now.DiskWritten < used.DiskWritten {
 		s.Errorf("a process that started again has used %+v, the one before it %+v", now, used)
 	}
-	text := s.log(n)
-	if formats, lives := strings.Count(text, "Formatting"), strings.Count(text, "Kafka Server started"); formats != 1 || lives != 2 {
-		s.Errorf("formatted %d times in %d lives, want once in 2", formats, lives)
+	text := s.nodeLog(n)
+	if formats, starts := strings.Count(text, "Formatting"), strings.Count(text, "Kafka Server started"); formats != 1 || starts != 2 {
+		s.Errorf("formatted %d times in %d lives, want once in 2", formats, starts)
 	}
 }
 
-func (s *site) checkPause() {
+func (s *clusterFixture) checkPause() {
 	s.Helper()
 	n := s.node(2)
 	before := time.Now()
 	at, err := n.Pause(s.Context())
-	s.did("the pause", before, at, err)
-	if !n.Running() {
+	s.checkActionTime("the pause", before, at, err)
+	if !n.IsRunning() {
 		s.Error("a frozen process does not run, it is said")
 	}
 	if err := s.dial(n); err != nil {
 		s.Errorf("the kernel of a frozen process does not accept: %v", err)
 	}
-	if err := n.look(s.Context()); err == nil {
+	if err := n.checkReady(s.Context()); err == nil {
 		s.Error("a frozen process answers")
 	}
 	at, err = n.Resume(s.Context())
-	s.did("the resumption", at, at, err)
-	s.ready()
-	// Frozen again, and killed: it must not live to hear the signal's end.
+	s.checkActionTime("the resumption", at, at, err)
+	s.awaitReady()
+	// Pause the process again and kill it. It must die without being resumed first.
 	if _, err := n.Pause(s.Context()); err != nil {
 		s.Fatal(err)
 	}
 	at, err = n.Kill(s.Context())
-	s.did("the kill of a frozen process", at, at, err)
-	if _, err := n.Start(s.Context()); err != nil { // at once: it waits for the end by itself
+	s.checkActionTime("the kill of a frozen process", at, at, err)
+	if _, err := n.Start(s.Context()); err != nil { // no wait is needed: Start waits for the killed process to exit
 		s.Fatal(err)
 	}
-	s.ready()
+	s.awaitReady()
 }
 
-func (s *site) checkCuts() {
+func (s *clusterFixture) checkNetworkPartitions() {
 	s.Helper()
 	one, two, three := s.node(1), s.node(2), s.node(3)
 	before := time.Now()
-	cut, err := s.c.Cut(s.Context(), []Party{{Node: 1}}, []Party{{Node: 2}})
+	partition, err := s.cluster.PartitionNetwork(s.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{NodeID: 2}})
 	if err != nil {
 		s.Fatal(err)
 	}
-	s.did("the cut", before, cut.At, nil)
-	s.wantReach(one, two, internalPort, "silence")
-	s.wantReach(two, one, internalPort, "silence")
-	s.wantReach(one, three, internalPort, "open")
-	s.wantReach(three, two, internalPort, "open")
+	s.checkActionTime("the cut", before, partition.EffectiveAt, nil)
+	s.checkPortState(one, two, internalPort, "silence")
+	s.checkPortState(two, one, internalPort, "silence")
+	s.checkPortState(one, three, internalPort, "open")
+	s.checkPortState(three, two, internalPort, "open")
 	if err := s.dial(one); err != nil {
 		s.Errorf("clients are cut off from %s by a cut between brokers: %v", one, err)
 	}
-	clients, err := s.c.Cut(s.Context(), []Party{{Node: 1}}, []Party{{Clients: true}})
+	clients, err := s.cluster.PartitionNetwork(s.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{AllClients: true}})
 	if err != nil {
 		s.Fatal(err)
 	}
-	if err := s.dial(one); !s.c.Proxied() && !silent(err) {
+	if err := s.dial(one); !s.cluster.IsProxied() && !isTimeout(err) {
 		s.Errorf("clients that are cut off from %s get %v, want silence", one, err)
 	}
-	for _, t := range []*Trouble{cut, clients} {
+	for _, fault := range []*NetworkFault{partition, clients} {
 		before = time.Now()
-		at, err := t.Heal(s.Context())
-		s.did("the healing", before, at, err)
+		at, err := fault.Heal(s.Context())
+		s.checkActionTime("the healing", before, at, err)
 	}
-	if _, err := cut.Heal(s.Context()); err != nil {
+	if _, err := partition.Heal(s.Context()); err != nil {
 		s.Errorf("healing again: %v", err)
 	}
-	s.wantReach(one, two, internalPort, "open")
+	s.checkPortState(one, two, internalPort, "open")
 	if err := s.dial(one); err != nil {
 		s.Errorf("after the healing: %v", err)
 	}
-	s.ready()
+	s.awaitReady()
 }
 
-func (s *site) checkLoss() {
+func (s *clusterFixture) checkPacketLoss() {
 	s.Helper()
-	if _, err := s.c.Lose(s.Context(), []Party{{Node: 1}}, nil, 1.5); err == nil {
+	if _, err := s.cluster.InjectPacketLoss(s.Context(), []Endpoint{{NodeID: 1}}, nil, 1.5); err == nil {
 		s.Error("more than all packets were lost")
 	}
-	lossy, err := s.c.Lose(s.Context(), []Party{{Node: 1}}, nil, 0.25)
+	lossy, err := s.cluster.InjectPacketLoss(s.Context(), []Endpoint{{NodeID: 1}}, nil, 0.25)
 	if err != nil {
 		s.Fatal(err)
 	}
-	rules := s.rules(s.node(1))
-	// In from two brokers and a controller, in from and out to clients.
+	rules := s.iptablesRules(s.node(1))
+	// Expect three inbound rules for the two other brokers and the controller, and one rule in each
+	// direction for the clients.
 	if got := strings.Count(rules, "--probability 0.25"); got != 5 {
 		s.Errorf("%d rules lose packets, want 5:\n%s", got, rules)
 	}
 	if _, err := lossy.Heal(s.Context()); err != nil {
 		s.Fatal(err)
 	}
-	for _, n := range s.c.Nodes() {
-		if rules := s.rules(n); strings.Contains(rules, "-A") {
+	for _, n := range s.cluster.Nodes() {
+		if rules := s.iptablesRules(n); strings.Contains(rules, "-A") {
 			s.Errorf("rules are left on %s:\n%s", n, rules)
 		}
 	}
 }
 
-func (s *site) rules(n *Node) string {
+func (s *clusterFixture) iptablesRules(n *Node) string {
 	s.Helper()
 	out, err := n.exec(s.Context(), "iptables", "-S")
 	if err != nil {
@@ -249,21 +250,21 @@ func (s *site) rules(n *Node) string {
 	return string(out)
 }
 
-func (s *site) checkShutdownAndLostData() {
+func (s *clusterFixture) checkShutdownAndDiskLoss() {
 	s.Helper()
 	n := s.node(3)
-	if err := n.LoseData(s.Context()); err == nil {
+	if err := n.WipeData(s.Context()); err == nil {
 		s.Error("the data of a running process was destroyed")
 	}
 	before := time.Now()
 	at, err := n.Terminate(s.Context())
-	s.did("the termination", before, at, err)
-	ended, err := n.Exited(s.Context())
-	s.did("the end", at, ended, err)
-	if text := s.log(n); !strings.Contains(text, "Beginning controlled shutdown.") {
+	s.checkActionTime("the termination", before, at, err)
+	ended, err := n.WaitForExit(s.Context())
+	s.checkActionTime("the end", at, ended, err)
+	if text := s.nodeLog(n); !strings.Contains(text, "Beginning controlled shutdown.") {
 		s.Error("the broker did not shut down in a controlled way")
 	}
-	if err := n.LoseData(s.Context()); err != nil {
+	if err := n.WipeData(s.Context()); err != nil {
 		s.Fatal(err)
 	}
 	if log, err := n.MetadataLog(s.Context()); err != nil || len(log) != 0 {
@@ -272,14 +273,15 @@ func (s *site) checkShutdownAndLostData() {
 	if _, err := n.Start(s.Context()); err != nil {
 		s.Fatal(err)
 	}
-	s.ready()
-	if formats := strings.Count(s.log(n), "Formatting"); formats != 2 {
+	s.awaitReady()
+	if formats := strings.Count(s.nodeLog(n), "Formatting"); formats != 2 {
 		s.Errorf("formatted %d times, want again after the loss of the disk", formats)
 	}
 }
 
-// checkMetadataLog looks for what was just committed, and compares the copies.
-func (s *site) checkMetadataLog() {
+// checkMetadataLog checks that the metadata log contains a topic that was just created, and that
+// all nodes have the same log.
+func (s *clusterFixture) checkMetadataLog() {
 	s.Helper()
 	const topic = "known-at-once"
 	s.createTopic(topic)
@@ -287,9 +289,9 @@ func (s *site) checkMetadataLog() {
 	if err != nil || !bytes.Contains(first, []byte(topic)) {
 		s.Fatalf("the controller's metadata log (%d bytes) has nothing of a topic that it has made: %v", len(first), err)
 	}
-	for _, n := range s.c.Nodes() {
+	for _, n := range s.cluster.Nodes() {
 		var got []byte
-		for deadline := time.Now().Add(10 * time.Second); len(got) < len(first); time.Sleep(lookAgain) {
+		for deadline := time.Now().Add(10 * time.Second); len(got) < len(first); time.Sleep(pollInterval) {
 			if got, err = n.MetadataLog(s.Context()); err != nil || time.Now().After(deadline) {
 				s.Fatalf("the metadata log of %s: %d of %d bytes, %v", n, len(got), len(first), err)
 			}
@@ -300,38 +302,38 @@ func (s *site) checkMetadataLog() {
 	}
 }
 
-func (s *site) createTopic(name string) {
+func (s *clusterFixture) createTopic(name string) {
 	s.Helper()
-	kafka, err := kgo.NewClient(kgo.SeedBrokers(s.c.Bootstrap()...))
+	kafka, err := kgo.NewClient(kgo.SeedBrokers(s.cluster.BootstrapServers()...))
 	if err != nil {
 		s.Fatal(err)
 	}
 	defer kafka.Close()
 	topic := kmsg.NewCreateTopicsRequestTopic()
 	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = name, 3, 3
-	ask := kmsg.NewPtrCreateTopicsRequest()
-	ask.Topics = append(ask.Topics, topic)
-	answer, err := ask.RequestWith(s.Context(), kafka)
+	request := kmsg.NewPtrCreateTopicsRequest()
+	request.Topics = append(request.Topics, topic)
+	response, err := request.RequestWith(s.Context(), kafka)
 	if err != nil {
 		s.Fatal(err)
 	}
-	for _, made := range answer.Topics {
-		if made.ErrorCode != 0 {
-			s.Fatalf("the topic %s was refused with code %d", made.Topic, made.ErrorCode)
+	for _, created := range response.Topics {
+		if created.ErrorCode != 0 {
+			s.Fatalf("the topic %s was refused with code %d", created.Topic, created.ErrorCode)
 		}
 	}
 }
 
-func (s *site) checkNothingLeft() {
+func (s *clusterFixture) checkNoResourcesLeft() {
 	s.Helper()
-	left, err := list(s.Context(), s.c.engine, runLabel+"="+s.c.run)
+	left, err := listResources(s.Context(), s.cluster.engine, runLabel+"="+s.cluster.runID)
 	if err != nil {
 		s.Fatal(err)
 	}
-	if !left.empty() {
+	if !left.isEmpty() {
 		s.Errorf("left behind: %+v", left)
 	}
-	if names := named(s.T, s.c); len(names) > 0 {
+	if names := resourcesByName(s.T, s.cluster); len(names) > 0 {
 		s.Errorf("left behind without labels: %v", names)
 	}
 }

@@ -17,99 +17,102 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 )
 
-// A JavaClient is a process of harness/javaclient, in a container of its own on the network on
-// which clients reach the brokers.
+// A JavaClient is a process of harness/javaclient that runs in its own container on the cluster's
+// client network.
 type JavaClient struct {
-	cluster   *Cluster
-	container testcontainers.Container
-	process   *os.Process // where it is one of this machine's that may be signalled; else nil
-	output    chan error
+	cluster    *Cluster
+	container  testcontainers.Container
+	process    *os.Process // nil unless the process is local and can be signaled directly
+	outputDone chan error
 }
 
-// Near is the address of every broker for clients in containers of the clients' network.
-func (c *Cluster) Near() []string {
+// ContainerBootstrapServers returns the address of every broker for clients that run in containers
+// on the client network.
+func (c *Cluster) ContainerBootstrapServers() []string {
 	var addresses []string
-	for i := range c.layout.members {
-		if m := &c.layout.members[i]; m.broker {
-			addresses = append(addresses, c.layout.near(m).String())
+	for i := range c.layout.nodes {
+		if m := &c.layout.nodes[i]; m.isBroker {
+			addresses = append(addresses, c.layout.containerClientAddress(m).String())
 		}
 	}
 	return addresses
 }
 
-// CheckJava says why no Java client can run here, if so.
-func (c *Cluster) CheckJava() error {
-	if c.options.Image.Java != "" {
+// CheckJavaClients returns an error if no image with the Java clients is available.
+func (c *Cluster) CheckJavaClients() error {
+	if c.options.Image.JavaClientImage != "" {
 		return nil
 	}
 	version := ""
-	if c.options.Image.Kafka != "" {
-		version = " KAFKA_VERSION=" + c.options.Image.Kafka
+	if c.options.Image.KafkaVersion != "" {
+		version = " KAFKA_VERSION=" + c.options.Image.KafkaVersion
 	}
 	return fmt.Errorf("the image %s has no Java clients; `make kafka-image%s` builds one that has, which serves them whatever brokers run from", c.options.Image.Name, version)
 }
 
-// LaunchJava starts a process with the plan in file, whose folder it sees as it is. It is
-// killed when ctx ends, and dies when this process does.
-func (c *Cluster) LaunchJava(ctx context.Context, file string, words io.Writer) (*JavaClient, io.WriteCloser, io.Reader, error) {
-	asked, cancel := lasting(ctx)
+// StartJavaClient starts a Java client with the plan in file. The file's directory is mounted at
+// the same path in the container. The client is killed when ctx is done and exits when this process
+// does.
+func (c *Cluster) StartJavaClient(ctx context.Context, file string, stderr io.Writer) (*JavaClient, io.WriteCloser, io.Reader, error) {
+	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	made, err := c.engine.CreateContainer(asked, c.javaClient(file))
+	created, err := c.engine.CreateContainer(engineCtx, c.javaClientRequest(file))
 	if err != nil {
 		return nil, nil, nil, engine.Explain(err)
 	}
-	streams, err := c.engine.Client().ContainerAttach(ctx, made.GetContainerID(), client.ContainerAttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
+	streams, err := c.engine.Client().ContainerAttach(ctx, created.GetContainerID(), client.ContainerAttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
 	if err == nil {
-		err = made.Start(asked)
+		err = created.Start(engineCtx)
 	}
 	if err != nil {
-		return nil, nil, nil, errors.Join(engine.Explain(err), made.Terminate(asked))
+		return nil, nil, nil, errors.Join(engine.Explain(err), created.Terminate(engineCtx))
 	}
-	j := &JavaClient{cluster: c, container: made, output: make(chan error, 1)}
-	if state, err := made.State(asked); err == nil {
-		j.process, _ = processOf(state.Pid, made.GetContainerID())
+	j := &JavaClient{cluster: c, container: created, outputDone: make(chan error, 1)}
+	if state, err := created.State(engineCtx); err == nil {
+		j.process, _ = findLocalProcess(state.Pid, created.GetContainerID())
 	}
 	out, in := io.Pipe()
 	go func() {
-		_, err := stdcopy.StdCopy(in, words, streams.Reader)
-		_ = in.Close() // it never fails
-		j.output <- err
+		_, err := stdcopy.StdCopy(in, stderr, streams.Reader)
+		_ = in.Close() // closing a pipe writer never fails
+		j.outputDone <- err
 	}()
 	context.AfterFunc(ctx, func() { _ = j.Signal(syscall.SIGKILL) })
 	return j, streams.Conn, out, nil
 }
 
-// javaClient is the container of a Java client: its standard input ends with who holds it.
-func (c *Cluster) javaClient(file string) testcontainers.ContainerRequest {
+// javaClientRequest returns the container request for a Java client. The container's standard input
+// is closed when the attached process disconnects.
+func (c *Cluster) javaClientRequest(file string) testcontainers.ContainerRequest {
 	const run = `exec java "$@" -cp "$(printf %s: /opt/kafka/libs/*.jar)/opt/kafka/clients.jar" kafkasim.Main "$0"`
-	options := append([]string{"-Xmx512m", "-XX:+UseSerialGC", "-XX:SharedArchiveFile=/opt/kafka/classes.jsa"}, c.compilers()...)
+	options := append([]string{"-Xmx512m", "-XX:+UseSerialGC", "-XX:SharedArchiveFile=/opt/kafka/classes.jsa"}, c.jitOptions()...)
 	return testcontainers.ContainerRequest{
-		Image: c.options.Image.Java, Labels: c.labels(), Entrypoint: append([]string{"/bin/sh", "-c", run, file}, options...),
-		ConfigModifier: func(made *container.Config) {
-			made.User, made.OpenStdin, made.StdinOnce, made.AttachStdin = "0:0", true, true, true
+		Image: c.options.Image.JavaClientImage, Labels: c.labels(), Entrypoint: append([]string{"/bin/sh", "-c", run, file}, options...),
+		ConfigModifier: func(config *container.Config) {
+			config.User, config.OpenStdin, config.StdinOnce, config.AttachStdin = "0:0", true, true, true
 		},
 		HostConfigModifier: func(h *container.HostConfig) {
-			h.NetworkMode, h.LogConfig = container.NetworkMode(c.nets[0].ID), container.LogConfig{Type: "none"}
+			h.NetworkMode, h.LogConfig = container.NetworkMode(c.networks[0].ID), container.LogConfig{Type: "none"}
 			h.Binds = []string{filepath.Dir(file) + ":" + filepath.Dir(file)}
 		},
 	}
 }
 
-// Signal sends the process a signal.
+// Signal sends a signal to the client process.
 func (j *JavaClient) Signal(s syscall.Signal) error {
 	_, err := j.cluster.signal(context.Background(), j.process, j.container.GetContainerID(), s)
 	return err
 }
 
-// Wait waits until the process has ended, and removes its container.
+// Wait waits for the client process to exit and then removes its container.
 func (j *JavaClient) Wait() error {
-	err := <-j.output
-	ctx, cancel := lasting(context.Background())
+	err := <-j.outputDone
+	ctx, cancel := detachedContext(context.Background())
 	defer cancel()
 	ended := j.cluster.engine.Client().ContainerWait(ctx, j.container.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
 	select {
-	case missed := <-ended.Error:
-		err = errors.Join(err, engine.Explain(missed))
+	case waitErr := <-ended.Error:
+		err = errors.Join(err, engine.Explain(waitErr))
 	case end := <-ended.Result:
 		if end.StatusCode != 0 {
 			err = errors.Join(err, fmt.Errorf("exit status %d", end.StatusCode))

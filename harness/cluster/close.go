@@ -16,57 +16,57 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// closeLimit is the time that Close has.
-const closeLimit = time.Minute
+// closeTimeout limits how long Close may take.
+const closeTimeout = time.Minute
 
-// Close removes the cluster's containers, networks and volumes. It may be called
-// again, and works when the context of Start has ended.
+// Close removes the cluster's containers, networks and volumes. It is safe to call more than once
+// and works after the context passed to Start is done.
 func (c *Cluster) Close() error {
-	c.closing.Lock()
-	defer c.closing.Unlock()
+	c.closeMu.Lock()
+	defer c.closeMu.Unlock()
 	if c.closed {
 		return nil
 	}
-	c.closeLines()
-	ctx, cancel := context.WithTimeout(context.Background(), closeLimit)
+	c.closeQueues()
+	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	c.terminate(ctx)
-	if err := remove(ctx, c.engine, c.run, c.options.Log); err != nil {
-		return fmt.Errorf("not all of the cluster could be removed (docker ps -a --filter label=%s=%s shows it): %w", runLabel, c.run, err)
+	if err := removeRunResources(ctx, c.engine, c.runID, c.options.Log); err != nil {
+		return fmt.Errorf("not all of the cluster could be removed (docker ps -a --filter label=%s=%s shows it): %w", runLabel, c.runID, err)
 	}
 	c.closed = true
 	return nil
 }
 
-// terminate ends what testcontainers has made. Of a start that broke off it may not know
-// all, and volumes are none of its business: remove looks for those.
+// terminate removes the containers and networks that testcontainers created. It misses volumes and
+// may miss resources of an aborted start; removeRunResources finds those by label.
 func (c *Cluster) terminate(ctx context.Context) {
-	var wait bug.WaitGroup
+	var wg bug.WaitGroup
 	for _, n := range c.nodes {
-		for _, made := range []testcontainers.Container{n.kafka, n.pod} {
-			if made != nil {
-				wait.Go(func() { _ = made.Terminate(ctx) })
+		for _, resource := range []testcontainers.Container{n.kafka, n.pod} {
+			if resource != nil {
+				wg.Go(func() { _ = resource.Terminate(ctx) })
 			}
 		}
 	}
-	wait.Wait()
-	for _, made := range c.nets {
-		if made != nil {
-			_ = made.Remove(ctx)
+	wg.Wait()
+	for _, resource := range c.networks {
+		if resource != nil {
+			_ = resource.Remove(ctx)
 		}
 	}
 }
 
-// Sweep removes what clusters of processes that are gone left on the engine.
-func Sweep(ctx context.Context, e *engine.Engine, log io.Writer) error {
-	dead, err := leftovers(ctx, e)
+// RemoveOrphans removes the resources of clusters whose owning process no longer exists.
+func RemoveOrphans(ctx context.Context, e *engine.Engine, log io.Writer) error {
+	orphans, err := orphanedRunIDs(ctx, e)
 	if err != nil {
 		return err
 	}
-	for _, run := range dead {
-		_, _ = fmt.Fprintf(log, "removing what is left of cluster %s, whose process is gone\n", run)
-		asked, cancel := lasting(ctx)
-		err := remove(asked, e, run, log)
+	for _, runID := range orphans {
+		_, _ = fmt.Fprintf(log, "removing what is left of cluster %s, whose process is gone\n", runID)
+		engineCtx, cancel := detachedContext(ctx)
+		err := removeRunResources(engineCtx, e, runID, log)
 		cancel()
 		if err != nil {
 			return fmt.Errorf("the remains of an earlier run cannot be removed: %w", err)
@@ -75,44 +75,46 @@ func Sweep(ctx context.Context, e *engine.Engine, log io.Writer) error {
 	return nil
 }
 
-// leftovers lists the runs of which something is there and whose owner is gone.
-func leftovers(ctx context.Context, e *engine.Engine) ([]string, error) {
-	found, err := list(ctx, e, ownerLabel)
+// orphanedRunIDs returns the IDs of the runs that still have resources although their owning
+// process has exited.
+func orphanedRunIDs(ctx context.Context, e *engine.Engine) ([]string, error) {
+	found, err := listResources(ctx, e, ownerLabel)
 	if err != nil {
 		return nil, err
 	}
-	var dead []string
+	var orphans []string
 	seen := make(map[string]bool)
 	for _, labels := range found.labels {
-		run := labels[runLabel]
+		runID := labels[runLabel]
 		process, ok := parseOwner(labels[ownerLabel])
-		if run == "" || seen[run] || !ok || !process.gone() {
+		if runID == "" || seen[runID] || !ok || !process.hasExited() {
 			continue
 		}
-		seen[run] = true
-		dead = append(dead, run)
+		seen[runID] = true
+		orphans = append(orphans, runID)
 	}
-	return dead, nil
+	return orphans, nil
 }
 
-// belongings is what the engine has under a label.
-type belongings struct {
+// labeledResources holds the containers, networks and volumes that match a label.
+type labeledResources struct {
 	containers []container.Summary
 	networks   []string
 	volumes    []string
-	labels     []map[string]string // of all of them
+	labels     []map[string]string // the labels of every listed resource
 }
 
-// empty reports whether there is nothing.
-func (b *belongings) empty() bool {
+// isEmpty reports whether there are no containers, networks or volumes.
+func (b *labeledResources) isEmpty() bool {
 	return len(b.containers) == 0 && len(b.networks) == 0 && len(b.volumes) == 0
 }
 
-// list finds all with a label, written NAME or NAME=VALUE.
-func list(ctx context.Context, e *engine.Engine, label string) (*belongings, error) {
-	var found belongings
-	labelled := make(client.Filters).Add("label", label)
-	containers, err := e.Client().ContainerList(ctx, client.ContainerListOptions{All: true, Filters: labelled})
+// listResources returns all containers, networks and volumes with a label, given as NAME or
+// NAME=VALUE.
+func listResources(ctx context.Context, e *engine.Engine, label string) (*labeledResources, error) {
+	var found labeledResources
+	filter := make(client.Filters).Add("label", label)
+	containers, err := e.Client().ContainerList(ctx, client.ContainerListOptions{All: true, Filters: filter})
 	if err != nil {
 		return nil, engine.Explain(err)
 	}
@@ -120,7 +122,7 @@ func list(ctx context.Context, e *engine.Engine, label string) (*belongings, err
 	for i := range containers.Items {
 		found.labels = append(found.labels, containers.Items[i].Labels)
 	}
-	networks, err := e.Client().NetworkList(ctx, client.NetworkListOptions{Filters: labelled})
+	networks, err := e.Client().NetworkList(ctx, client.NetworkListOptions{Filters: filter})
 	if err != nil {
 		return nil, engine.Explain(err)
 	}
@@ -128,7 +130,7 @@ func list(ctx context.Context, e *engine.Engine, label string) (*belongings, err
 		found.networks = append(found.networks, networks.Items[i].ID)
 		found.labels = append(found.labels, networks.Items[i].Labels)
 	}
-	volumes, err := e.Client().VolumeList(ctx, client.VolumeListOptions{Filters: labelled})
+	volumes, err := e.Client().VolumeList(ctx, client.VolumeListOptions{Filters: filter})
 	if err != nil {
 		return nil, engine.Explain(err)
 	}
@@ -139,76 +141,77 @@ func list(ctx context.Context, e *engine.Engine, label string) (*belongings, err
 	return &found, nil
 }
 
-// heldLimit is how long a network without containers of its run may refuse to go. An
-// engine sometimes goes on counting endpoints of containers that it has removed, until it
-// is started again itself.
-const heldLimit = 3 * time.Second
+// networkRemovalTimeout is how long to retry removing a run's networks after its containers are
+// gone. The engine sometimes keeps counting the endpoints of removed containers until it is
+// restarted.
+const networkRemovalTimeout = 3 * time.Second
 
-// remove removes all that belongs to a run, and looks again until nothing is
-// there: an engine may answer before it is done. A network that the engine does not let
-// go of is in nobody's way; it stays, and that is said.
-func remove(ctx context.Context, e *engine.Engine, run string, log io.Writer) error {
-	var held time.Time // since when networks are all that is there
+// removeRunResources removes all resources of a run. It repeats until none are listed, because the
+// engine may respond before a removal is complete. A network that the engine fails to remove is
+// harmless, so it is logged and left behind.
+func removeRunResources(ctx context.Context, e *engine.Engine, runID string, log io.Writer) error {
+	var onlyNetworksSince time.Time // when networks became the only remaining resources
 	for {
-		found, err := list(ctx, e, runLabel+"="+run)
-		if err != nil || found.empty() {
+		found, err := listResources(ctx, e, runLabel+"="+runID)
+		if err != nil || found.isEmpty() {
 			return err
 		}
-		err = removeAll(ctx, e, found)
+		err = removeResources(ctx, e, found)
 		if err == nil {
 			continue
 		}
 		switch {
 		case len(found.containers)+len(found.volumes) > 0:
-			held = time.Time{}
-		case held.IsZero():
-			held = time.Now()
-		case time.Since(held) > heldLimit:
-			_, _ = fmt.Fprintf(log, "a network of cluster %s stays behind until the engine is started again: %v\n", run, err)
+			onlyNetworksSince = time.Time{}
+		case onlyNetworksSince.IsZero():
+			onlyNetworksSince = time.Now()
+		case time.Since(onlyNetworksSince) > networkRemovalTimeout:
+			_, _ = fmt.Fprintf(log, "a network of cluster %s stays behind until the engine is started again: %v\n", runID, err)
 			return nil
 		}
 		select {
 		case <-ctx.Done():
 			return err
-		case <-time.After(lookAgain):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// removeAll removes containers, and then what they used.
-func removeAll(ctx context.Context, e *engine.Engine, found *belongings) error {
+// removeResources removes the containers first and then the networks and volumes that they used.
+func removeResources(ctx context.Context, e *engine.Engine, found *labeledResources) error {
 	removed := make([]error, len(found.containers))
-	var wait bug.WaitGroup
+	var wg bug.WaitGroup
 	for i := range found.containers {
-		wait.Go(func() {
-			if found.containers[i].State == container.StatePaused { // one that is frozen cannot be killed by every engine
+		wg.Go(func() {
+			if found.containers[i].State == container.StatePaused { // some engines cannot kill a paused container
 				_, _ = e.Client().ContainerUnpause(ctx, found.containers[i].ID, client.ContainerUnpauseOptions{})
 			}
-			made, err := e.ContainerFromType(ctx, found.containers[i])
+			resource, err := e.ContainerFromType(ctx, found.containers[i])
 			if err == nil {
-				err = made.Terminate(ctx)
+				err = resource.Terminate(ctx)
 			}
-			removed[i] = unlessGone(err)
+			removed[i] = ignoreNotFound(err)
 		})
 	}
-	wait.Wait()
+	wg.Wait()
 	if err := errors.Join(removed...); err != nil {
 		return err
 	}
 	var failures []error
 	for _, id := range found.networks {
 		_, err := e.Client().NetworkRemove(ctx, id, client.NetworkRemoveOptions{})
-		failures = append(failures, unlessGone(err))
+		failures = append(failures, ignoreNotFound(err))
 	}
 	for _, name := range found.volumes {
 		_, err := e.Client().VolumeRemove(ctx, name, client.VolumeRemoveOptions{Force: true})
-		failures = append(failures, unlessGone(err))
+		failures = append(failures, ignoreNotFound(err))
 	}
 	return errors.Join(failures...)
 }
 
-// unlessGone is the error of a removal, but for what was not there any more.
-func unlessGone(err error) error {
+// ignoreNotFound returns nil if err means that the resource no longer exists. Other errors are
+// returned with an explanation.
+func ignoreNotFound(err error) error {
 	if errdefs.IsNotFound(err) {
 		return nil
 	}

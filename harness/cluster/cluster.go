@@ -1,17 +1,14 @@
-// Package cluster runs one real Kafka cluster in containers and breaks it on
-// request.
+// Package cluster runs a real Kafka cluster in containers and injects faults into it.
 //
-// Each node is a pod of two containers. A sidecar that only sleeps holds the
-// network namespace: two networks (one for clients, one for brokers and
-// controllers), fixed addresses in both, and the port that is published on this
-// machine's loopback. Kafka runs in the other container, as its first process, in
-// the sidecar's namespace, with its data in a volume of its own. So a killed
-// Kafka leaves its address behind, which refuses connections as a crashed
-// process's does, and the tools that cut and disturb networks work whatever image
-// Kafka comes from.
+// Each node is a pod of two containers. A sidecar that only sleeps holds the network namespace,
+// which has a fixed address on each of two networks (one for clients, one for brokers and
+// controllers) and the port published on the host's loopback interface. Kafka is the first process
+// of the other container. It shares the sidecar's namespace and keeps its data in its own volume.
+// As a result, the address of a killed Kafka process remains and refuses connections, as it would
+// after a real crash, and the network fault tools work with any Kafka image.
 //
-// Everything carries labels: what it is part of, and which process owns it. Close
-// removes all of it; Start removes what dead processes left.
+// Every resource has labels that identify its cluster and the owning process. Close removes all
+// resources of a cluster, and Start removes those left behind by processes that have exited.
 package cluster
 
 import (
@@ -39,171 +36,174 @@ import (
 var startScript string
 
 //go:embed log4j2.properties
-var logSettings string
+var log4jProperties string
 
-// Options say where and how a cluster runs.
+// Options configures where and how a cluster runs.
 type Options struct {
-	Engine      *engine.Engine
-	Image       image.Image
-	Log         io.Writer     // words on what is going on; nil: none
-	JavaOptions []string      // for every node's Java, after the defaults: the last word counts
-	Patience    time.Duration // until the cluster is ready; 0 means 2 minutes
-	// Secured is the security.protocol of one more listener of each broker, called SECURED; "" for none.
-	Secured  string
-	Settings map[string]string // that no scenario knows, for all nodes
+	Engine       *engine.Engine
+	Image        image.Image
+	Log          io.Writer     // receives progress messages; nil discards them
+	JavaOptions  []string      // JVM options for every node; they override the defaults
+	ReadyTimeout time.Duration // how long to wait for the cluster to be ready; 0 means 2 minutes
+	// SecurityProtocol, if not empty, is the security.protocol of an additional listener named
+	// SECURED on each broker.
+	SecurityProtocol string
+	Settings         map[string]string // extra server.properties for all nodes, beyond the scenario's
 }
 
-// A Cluster is a running one.
+// A Cluster is a Kafka cluster running in containers.
 type Cluster struct {
-	engine  *engine.Engine
-	options Options
-	layout  *layout
-	run     string // in every name and label
-	owner   owner
-	id      string // Kafka's cluster id
-	nodes   []*Node
-	nets    [2]*testcontainers.DockerNetwork // clients, inside
-	proxied bool
+	engine    *engine.Engine
+	options   Options
+	layout    *layout
+	runID     string // random ID used in all resource names and labels
+	owner     owner
+	clusterID string // Kafka's cluster ID
+	nodes     []*Node
+	networks  [2]*testcontainers.DockerNetwork // the client network and the internal network
+	proxied   bool
 
-	holding sync.Mutex
-	lines   map[place]*line // of delays that stand
-	queues  uint16          // how many numbers of lines are taken
+	delayMu         sync.Mutex
+	delayQueues     map[delayQueueKey]*delayQueue // packet queues of the active network delays
+	lastQueueNumber uint16                        // the most recently allocated NFQUEUE number
 
-	closing sync.Mutex
+	closeMu sync.Mutex
 	closed  bool
 }
 
-// Start runs the cluster spec.Clusters[which] and returns when every controller
-// has caught up, every broker is registered and unfenced, and every published
-// port answers. When it fails or ctx ends, nothing is left behind. The error is
-// written for people; a broker that does not start shows its last lines.
-func Start(ctx context.Context, spec *scenario.Spec, which int, o Options) (*Cluster, error) {
-	lay, err := layOut(&spec.Clusters[which])
+// Start starts the cluster spec.Clusters[clusterIndex]. It returns when every controller has caught
+// up, every broker is registered and unfenced, and every published port responds. If it fails or
+// ctx is canceled, it leaves no resources behind. Errors are meant for end users and include the
+// last log lines of a broker that failed to start.
+func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options) (*Cluster, error) {
+	lay, err := newLayout(&spec.Clusters[clusterIndex])
 	if err != nil {
 		return nil, err
 	}
-	lay.secured, lay.further = o.Secured, o.Settings
-	if line := release(lay.spec.Version); o.Image.Kafka != "" && !strings.HasPrefix(o.Image.Kafka, line+".") {
-		return nil, fmt.Errorf("the scenario is of Kafka %s and the image %s has %s; take an image of the same line", line, o.Image.Name, o.Image.Kafka)
+	lay.securityProtocol, lay.extraSettings = o.SecurityProtocol, o.Settings
+	if releaseLine := releaseVersion(lay.spec.Version); o.Image.KafkaVersion != "" && !strings.HasPrefix(o.Image.KafkaVersion, releaseLine+".") {
+		return nil, fmt.Errorf("the scenario is of Kafka %s and the image %s has %s; take an image of the same line", releaseLine, o.Image.Name, o.Image.KafkaVersion)
 	}
 	if o.Log == nil {
 		o.Log = io.Discard
 	}
-	if o.Patience == 0 {
-		o.Patience = 2 * time.Minute
+	if o.ReadyTimeout == 0 {
+		o.ReadyTimeout = 2 * time.Minute
 	}
-	me, err := self()
+	process, err := currentOwner()
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{engine: o.Engine, options: o, layout: lay, owner: me, run: randomName(), id: randomClusterID()}
+	c := &Cluster{engine: o.Engine, options: o, layout: lay, owner: process, runID: randomRunID(), clusterID: randomClusterID()}
 	if err := c.start(ctx); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
 }
 
-// start makes everything and waits for it.
+// start creates the networks and containers and waits until the cluster is ready.
 func (c *Cluster) start(ctx context.Context) error {
 	began := time.Now()
-	if err := Sweep(ctx, c.engine, c.options.Log); err != nil {
+	if err := RemoveOrphans(ctx, c.engine, c.options.Log); err != nil {
 		return err
 	}
-	if err := c.makeNetworks(ctx); err != nil {
+	if err := c.createNetworks(ctx); err != nil {
 		return err
 	}
-	for i := range c.layout.members {
-		c.nodes = append(c.nodes, &Node{cluster: c, member: &c.layout.members[i]})
+	for i := range c.layout.nodes {
+		c.nodes = append(c.nodes, &Node{cluster: c, config: &c.layout.nodes[i]})
 	}
-	if err := each(c.nodes, func(n *Node) error { return n.makePod(ctx) }); err != nil {
+	if err := forEachNode(c.nodes, func(n *Node) error { return n.createPod(ctx) }); err != nil {
 		return err
 	}
-	c.proxied = c.acceptsWithoutListener(ctx)
-	if err := each(c.nodes, func(n *Node) error { return n.makeKafka(ctx) }); err != nil {
+	c.proxied = c.detectPortProxy(ctx)
+	if err := forEachNode(c.nodes, func(n *Node) error { return n.createKafkaContainer(ctx) }); err != nil {
 		return err
 	}
-	made := time.Since(began)
-	if err := c.AwaitReady(ctx, c.options.Patience); err != nil {
+	containerTime := time.Since(began)
+	if err := c.AwaitReady(ctx, c.options.ReadyTimeout); err != nil {
 		return err
 	}
 	_, _ = fmt.Fprintf(c.options.Log, "cluster %s of %d nodes is ready after %.1f s (containers %.1f s)\n",
-		c.run, len(c.nodes), time.Since(began).Seconds(), made.Seconds())
+		c.runID, len(c.nodes), time.Since(began).Seconds(), containerTime.Seconds())
 	return nil
 }
 
-// Bootstrap is the address of every broker for clients on this machine.
-func (c *Cluster) Bootstrap() []string {
+// BootstrapServers returns the address of every broker for clients on the host.
+func (c *Cluster) BootstrapServers() []string {
 	var addresses []string
 	for _, n := range c.nodes {
-		if n.member.broker {
+		if n.config.isBroker {
 			addresses = append(addresses, n.Address())
 		}
 	}
 	return addresses
 }
 
-// Node finds a node by its id: brokers 1..n, dedicated controllers from 101 on.
+// Node returns the node with the given ID. Broker IDs start at 1 and dedicated controller IDs at
+// 101.
 func (c *Cluster) Node(id int) (*Node, bool) {
 	for _, n := range c.nodes {
-		if n.member.id == id {
+		if n.config.id == id {
 			return n, true
 		}
 	}
 	return nil, false
 }
 
-// Nodes lists the brokers by id, then the dedicated controllers.
+// Nodes returns the brokers in ID order, followed by the dedicated controllers.
 func (c *Cluster) Nodes() []*Node { return append([]*Node(nil), c.nodes...) }
 
-// Proxied reports whether a user-space proxy of the engine publishes the ports:
-// such a proxy accepts connections while the broker behind it is down, which
-// clients take for a broker that fails instead of one that is away (kafka.md J.10).
-func (c *Cluster) Proxied() bool { return c.proxied }
+// IsProxied reports whether the container engine publishes ports through a user-space proxy. Such a
+// proxy accepts connections even while the broker is down, so clients see a broker that drops
+// connections instead of one that refuses them (kafka.md J.10).
+func (c *Cluster) IsProxied() bool { return c.proxied }
 
-// Java lists the options of the brokers' Java, for a result's provenance.
-func (c *Cluster) Java() []string { return c.java(true) }
+// BrokerJVMOptions returns the brokers' JVM options, for recording in a result's provenance.
+func (c *Cluster) BrokerJVMOptions() []string { return c.jvmOptions(true) }
 
-// java is Kafka's own choice of collector (kafka-run-class.sh), whose pauses are logged,
-// a heap that leaves room for the others, and on a small machine only the first
-// compiler: there the second one would take the cores for the first half minute.
-func (c *Cluster) java(broker bool) []string {
+// jvmOptions returns the JVM options of a node. They select Kafka's default garbage collector
+// settings (kafka-run-class.sh), log GC pauses and keep the heap small enough to leave room for the
+// other nodes. On a small machine only the C1 compiler is used, because C2 would occupy the cores
+// for the first half minute.
+func (c *Cluster) jvmOptions(broker bool) []string {
 	heap := "256m"
 	if broker {
 		heap = "512m"
 	}
 	options := []string{"-Xms" + heap, "-Xmx" + heap, "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-Xlog:gc:stdout:none"}
-	return append(append(options, c.compilers()...), c.options.JavaOptions...)
+	return append(append(options, c.jitOptions()...), c.options.JavaOptions...)
 }
 
-// compilers says which of its compilers a Java process uses.
-func (c *Cluster) compilers() []string {
-	const small = 8 // cores
-	if c.engine.CPUs < small {
+// jitOptions returns the JVM options that select the JIT compilers for this machine's size.
+func (c *Cluster) jitOptions() []string {
+	const minCoresForC2 = 8
+	if c.engine.CPUs < minCoresForC2 {
 		return []string{"-XX:TieredStopAtLevel=1"}
 	}
 	return nil
 }
 
-// name is that of a thing of this cluster on the engine.
-func (c *Cluster) name(part string) string { return "kafkasim-" + c.run + "-" + part }
+// resourceName returns the container engine name for one of this cluster's resources.
+func (c *Cluster) resourceName(part string) string { return "kafkasim-" + c.runID + "-" + part }
 
-// each does work for all nodes at once and joins the errors in their order.
-func each(nodes []*Node, work func(*Node) error) error {
+// forEachNode runs work concurrently for all nodes and joins the errors in node order.
+func forEachNode(nodes []*Node, work func(*Node) error) error {
 	failures := make([]error, len(nodes))
-	var wait bug.WaitGroup
+	var wg bug.WaitGroup
 	for i, n := range nodes {
-		wait.Go(func() { failures[i] = work(n) })
+		wg.Go(func() { failures[i] = work(n) })
 	}
-	wait.Wait()
+	wg.Wait()
 	return errors.Join(failures...)
 }
 
-// randomName is what a cluster is called on the engine: eight hexadecimal digits.
-func randomName() string { return hex.EncodeToString(randomBytes(4)) }
+// randomRunID returns eight random hexadecimal digits that identify a cluster on the container
+// engine.
+func randomRunID() string { return hex.EncodeToString(randomBytes(4)) }
 
-// randomClusterID is 16 bytes in URL-safe base64, as Kafka wants it; the first
-// bits keep it from beginning with a dash, which a command line would take for an
-// option.
+// randomClusterID returns a Kafka cluster ID: 16 random bytes in URL-safe base64. The first bit is
+// cleared so that the ID cannot start with a dash, which a command line would parse as an option.
 func randomClusterID() string {
 	id := randomBytes(16)
 	id[0] &= 0x7f
@@ -212,6 +212,6 @@ func randomClusterID() string {
 
 func randomBytes(n int) []byte {
 	b := make([]byte, n)
-	_, _ = rand.Read(b) // it never fails (crypto/rand)
+	_, _ = rand.Read(b) // crypto/rand.Read never returns an error
 	return b
 }

@@ -7,135 +7,139 @@ import (
 	"time"
 )
 
-// A place is a node, and what matches packets there.
-type place struct {
+// A delayQueueKey identifies a delay queue by its node and the iptables match that selects its
+// packets.
+type delayQueueKey struct {
 	node  *Node
 	match string
 }
 
-// Delay holds back every packet between each party of a and each of b, in both
-// directions: a round trip takes twice the delay longer. Jitter, at most delay, is how
-// much less or more that may be, drawn for each packet. Connections stay, and new ones
-// are delayed from their first packet on. Several delays of the same packets add up.
+// Delay delays every packet between the endpoints in a and those in b, in both directions, so a
+// round trip grows by twice the delay. Each packet's delay varies randomly by up to jitter, which
+// must not exceed delay. Existing connections stay open, and new ones are delayed from their first
+// packet. Several delays on the same packets add up.
 //
-// The kernel's own netem is not used: it is missing in the kernels of many small
-// virtual machines, and delays what leaves an interface, whoever it is for. Instead
-// rules send packets to queues that this process reads (line). When it dies, the
-// kernel lets all pass.
-func (c *Cluster) Delay(ctx context.Context, a, b []Party, delay, jitter time.Duration) (*Trouble, error) {
+// Delay does not use netem, which is missing from the kernels of many small virtual machines and
+// delays all traffic leaving an interface regardless of its destination. Instead, iptables rules
+// send the packets to queues that this process reads (see delayQueue). If this process dies, the
+// kernel lets all packets through.
+func (c *Cluster) Delay(ctx context.Context, a, b []Endpoint, delay, jitter time.Duration) (*NetworkFault, error) {
 	if delay <= 0 || jitter < 0 || jitter > delay {
 		return nil, fmt.Errorf("packets cannot be held back for %v ± %v", delay, jitter)
 	}
-	if err := c.CheckTools(); err != nil {
+	if err := c.CheckNetworkTools(); err != nil {
 		return nil, err
 	}
-	matches, err := c.between(a, b)
+	matches, err := c.inboundMatches(a, b)
 	if err != nil {
 		return nil, err
 	}
-	c.holding.Lock()
-	defer c.holding.Unlock()
-	lines, err := c.takeLines(matches)
+	c.delayMu.Lock()
+	defer c.delayMu.Unlock()
+	queues, err := c.acquireQueues(matches)
 	rules := make(map[*Node][]string)
-	for _, l := range lines {
-		rules[l.node] = append(rules[l.node], l.rule())
+	for _, q := range queues {
+		rules[q.node] = append(rules[q.node], q.iptablesRule())
 	}
 	if err == nil {
-		_, _, err = c.apply(ctx, holdTable, rules, "-A")
+		_, _, err = c.applyRules(ctx, delayTable, rules, "-A")
 	}
 	if err != nil {
-		return nil, errors.Join(err, c.releaseLines(lines))
+		return nil, errors.Join(err, c.releaseQueues(queues))
 	}
-	// The rules stood one after the other; the delay begins and ends everywhere at once.
-	added := lag{delay, jitter}
+	// The rules were installed one after another, but the delay starts and ends on all queues at
+	// the same time.
+	added := packetDelay{delay, jitter}
 	at := time.Now()
-	for _, l := range lines {
-		l.change(added.plus)
+	for _, q := range queues {
+		q.updateDelay(added.plus)
 	}
-	var over time.Time
-	return &Trouble{Began: at, At: at, undo: func(ctx context.Context) (time.Time, error) {
-		if over.IsZero() {
-			over = time.Now()
-			for _, l := range lines {
-				l.change(func(all lag) lag { return all.minus(added) })
+	var endedAt time.Time
+	return &NetworkFault{StartedAt: at, EffectiveAt: at, undo: func(ctx context.Context) (time.Time, error) {
+		if endedAt.IsZero() {
+			endedAt = time.Now()
+			for _, q := range queues {
+				q.updateDelay(func(total packetDelay) packetDelay { return total.minus(added) })
 			}
 		}
-		return c.letAllGo(ctx, lines, rules, over)
+		return c.removeDelay(ctx, queues, rules, endedAt)
 	}}, nil
 }
 
-// CheckDelay says why packets cannot be held back here, if they cannot: a measurement
-// is better refused before it begins than in the middle.
+// CheckDelay returns an error if packets cannot be delayed on this machine. It allows a measurement
+// to be rejected before it starts instead of failing halfway.
 func (c *Cluster) CheckDelay() error {
-	if err := c.CheckTools(); err != nil {
+	if err := c.CheckNetworkTools(); err != nil {
 		return err
 	}
-	const unused = 0 // the lines of delays are numbered from 1 on
-	l, err := c.nodes[0].openLine(unused, "")
+	const probeQueueNumber = 0 // real delay queues are numbered from 1
+	q, err := c.nodes[0].openDelayQueue(probeQueueNumber, "")
 	if err != nil {
 		return err
 	}
-	return l.close()
+	return q.close()
 }
 
-// letAllGo takes the rules of a delay away that was over at an instant, when nothing
-// is held any more that they have held back.
-func (c *Cluster) letAllGo(ctx context.Context, lines []*line, rules map[*Node][]string, over time.Time) (time.Time, error) {
-	for _, l := range lines {
-		l.clear(ctx)
+// removeDelay waits until all packets held by a delay that ended at endedAt have been released, and
+// then removes the delay's rules and queues.
+func (c *Cluster) removeDelay(ctx context.Context, queues []*delayQueue, rules map[*Node][]string, endedAt time.Time) (time.Time, error) {
+	for _, q := range queues {
+		q.drain(ctx)
 	}
-	c.holding.Lock()
-	defer c.holding.Unlock()
-	if _, _, err := c.apply(ctx, holdTable, rules, "-D"); err != nil {
+	c.delayMu.Lock()
+	defer c.delayMu.Unlock()
+	if _, _, err := c.applyRules(ctx, delayTable, rules, "-D"); err != nil {
 		return time.Time{}, err
 	}
-	var wrong []error
-	for _, l := range lines {
-		wrong = append(wrong, l.trouble())
+	var errs []error
+	for _, q := range queues {
+		errs = append(errs, q.deliveryError())
 	}
-	return over, errors.Join(append(wrong, c.releaseLines(lines))...)
+	return endedAt, errors.Join(append(errs, c.releaseQueues(queues))...)
 }
 
-// takeLines finds or opens a line for each match. c.holding is held.
-func (c *Cluster) takeLines(matches map[*Node][]string) (lines []*line, err error) {
-	if c.lines == nil {
-		c.lines = make(map[place]*line)
+// acquireQueues returns a delay queue for each match, opening it if necessary. The caller must hold
+// c.delayMu.
+func (c *Cluster) acquireQueues(matches map[*Node][]string) (queues []*delayQueue, err error) {
+	if c.delayQueues == nil {
+		c.delayQueues = make(map[delayQueueKey]*delayQueue)
 	}
 	for _, n := range c.nodes {
 		for _, match := range matches[n] {
-			l := c.lines[place{n, match}]
-			if l == nil {
-				c.queues++
-				if l, err = n.openLine(c.queues, match); err != nil {
-					return lines, err
+			q := c.delayQueues[delayQueueKey{n, match}]
+			if q == nil {
+				c.lastQueueNumber++
+				if q, err = n.openDelayQueue(c.lastQueueNumber, match); err != nil {
+					return queues, err
 				}
-				c.lines[place{n, match}] = l
+				c.delayQueues[delayQueueKey{n, match}] = q
 			}
-			l.users++
-			lines = append(lines, l)
+			q.refCount++
+			queues = append(queues, q)
 		}
 	}
-	return lines, nil
+	return queues, nil
 }
 
-// releaseLines closes those that no other delay has taken. c.holding is held.
-func (c *Cluster) releaseLines(lines []*line) error {
+// releaseQueues drops a reference to each queue and closes the queues that no other delay uses. The
+// caller must hold c.delayMu.
+func (c *Cluster) releaseQueues(queues []*delayQueue) error {
 	var failures []error
-	for _, l := range lines {
-		if l.users--; l.users == 0 {
-			delete(c.lines, place{l.node, l.match})
-			failures = append(failures, l.close())
+	for _, q := range queues {
+		if q.refCount--; q.refCount == 0 {
+			delete(c.delayQueues, delayQueueKey{q.node, q.match})
+			failures = append(failures, q.close())
 		}
 	}
 	return errors.Join(failures...)
 }
 
-// closeLines closes all lines, whatever they hold.
-func (c *Cluster) closeLines() {
-	c.holding.Lock()
-	defer c.holding.Unlock()
-	for _, l := range c.lines {
-		_ = l.close() // the namespaces that it was for are about to go
+// closeQueues closes all delay queues and discards the packets in them.
+func (c *Cluster) closeQueues() {
+	c.delayMu.Lock()
+	defer c.delayMu.Unlock()
+	for _, q := range c.delayQueues {
+		_ = q.close() // the network namespaces are about to be removed anyway
 	}
-	c.lines = nil
+	c.delayQueues = nil
 }

@@ -10,11 +10,12 @@ import (
 	"time"
 )
 
-// answer sends back what comes to a port of a node, byte by byte.
-func answer(t *testing.T, n *Node, port int) {
+// startEchoServer starts a TCP server in a node's network namespace that echoes every byte it
+// receives.
+func startEchoServer(t *testing.T, n *Node, port int) {
 	t.Helper()
 	var listener net.Listener
-	err := n.within(func() (err error) {
+	err := n.runInNetNamespace(func() (err error) {
 		listener, err = new(net.ListenConfig).Listen(t.Context(), "tcp4", fmt.Sprintf("0.0.0.0:%d", port))
 		return err
 	})
@@ -30,11 +31,11 @@ func answer(t *testing.T, n *Node, port int) {
 			}
 			go func() {
 				defer func() { _ = conn.Close() }()
-				for one := make([]byte, 1); ; {
-					if _, err := io.ReadFull(conn, one); err != nil {
+				for buf := make([]byte, 1); ; {
+					if _, err := io.ReadFull(conn, buf); err != nil {
 						return
 					}
-					if _, err := conn.Write(one); err != nil {
+					if _, err := conn.Write(buf); err != nil {
 						return
 					}
 				}
@@ -43,8 +44,8 @@ func answer(t *testing.T, n *Node, port int) {
 	}()
 }
 
-// call connects to a port: of another node from a node, or to a published one.
-func call(t *testing.T, from *Node, address string) (conn net.Conn) {
+// dialFrom connects to address from a node's network namespace, or from the host if from is nil.
+func dialFrom(t *testing.T, from *Node, address string) (conn net.Conn) {
 	t.Helper()
 	dial := func() (err error) {
 		conn, err = new(net.Dialer).DialContext(t.Context(), "tcp4", address)
@@ -52,7 +53,7 @@ func call(t *testing.T, from *Node, address string) (conn net.Conn) {
 	}
 	var err error
 	if from != nil {
-		err = from.within(dial)
+		err = from.runInNetNamespace(dial)
 	} else {
 		err = dial()
 	}
@@ -66,20 +67,20 @@ func call(t *testing.T, from *Node, address string) (conn net.Conn) {
 	return conn
 }
 
-// inside is where a node is called by others.
-func inside(n *Node) string {
-	return fmt.Sprintf("%v:%d", address(n.cluster.layout.inside, n.ID()), internalPort)
+// internalAddress returns the address at which other nodes reach n.
+func internalAddress(n *Node) string {
+	return fmt.Sprintf("%v:%d", nodeAddress(n.cluster.layout.internalSubnet, n.ID()), internalPort)
 }
 
-// roundTrips sends bytes, one every so often, and returns how long each took to come
-// back, the shortest first.
-func roundTrips(t *testing.T, conn net.Conn, count int, every time.Duration) []time.Duration {
+// measureRoundTrips sends count bytes, one per interval, and returns their round-trip times in
+// ascending order.
+func measureRoundTrips(t *testing.T, conn net.Conn, count int, interval time.Duration) []time.Duration {
 	t.Helper()
 	sent := make(chan time.Time, count)
 	go func() {
 		for i := range count {
 			if i > 0 {
-				time.Sleep(every)
+				time.Sleep(interval)
 			}
 			sent <- time.Now()
 			if _, err := conn.Write([]byte{byte(i)}); err != nil {
@@ -102,88 +103,88 @@ func roundTrips(t *testing.T, conn net.Conn, count int, every time.Duration) []t
 	return trips
 }
 
-// least measures so often as long as it takes longer than a limit, and returns the shortest:
-// other tests may have the processors for a moment.
-func least(limit time.Duration, times int, measure func() time.Duration) time.Duration {
+// bestOfRetries repeats measure until the result is within limit, at most maxAttempts times, and
+// returns the shortest result. Retries are needed because other tests may briefly occupy the CPUs.
+func bestOfRetries(limit time.Duration, maxAttempts int, measure func() time.Duration) time.Duration {
 	got := measure()
-	for tries := 1; got > limit && tries < times; tries++ {
+	for tries := 1; got > limit && tries < maxAttempts; tries++ {
 		time.Sleep(100 * time.Millisecond)
 		got = min(got, measure())
 	}
 	return got
 }
 
-// takes fails the test unless a round trip takes that long. It may take no less, and a
-// little more: both ways end with an alarm and some wake-ups, which is 0.2 ms on a
-// machine at rest. The delays here are further apart.
-func takes(t *testing.T, what string, conn net.Conn, want time.Duration) {
+// checkRoundTripTime checks that a round trip takes at least want and only slightly longer. Each
+// direction adds a timer and some thread wake-ups, about 0.2 ms on an idle machine. The delays
+// under test differ by more than the tolerance.
+func checkRoundTripTime(t *testing.T, what string, conn net.Conn, want time.Duration) {
 	t.Helper()
-	const more = 15 * time.Millisecond
-	got := least(want+more, 20, func() time.Duration { return roundTrips(t, conn, 10, time.Millisecond)[0] })
-	if got < want || got > want+more {
-		t.Errorf("%s: a round trip takes %v, want %v to %v", what, got, want, want+more)
+	const tolerance = 15 * time.Millisecond
+	got := bestOfRetries(want+tolerance, 20, func() time.Duration { return measureRoundTrips(t, conn, 10, time.Millisecond)[0] })
+	if got < want || got > want+tolerance {
+		t.Errorf("%s: a round trip takes %v, want %v to %v", what, got, want, want+tolerance)
 	}
 }
 
-// TestRealDelay delays what passes between two nodes, and between one and its clients,
-// on connections that have been there before.
-func TestRealDelay(t *testing.T) {
-	c := pods(t, 2)
+// TestRealDelayAffectsExistingAndNewConnections delays traffic between two nodes and between a node
+// and its clients, including on connections that were already open.
+func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
+	c := startPods(t, 2)
 	if err := c.CheckDelay(); err != nil {
 		t.Fatal(err)
 	}
 	one, two := c.nodes[0], c.nodes[1]
-	answer(t, two, internalPort)
-	answer(t, one, clientPort)
-	peer, client := call(t, one, inside(two)), call(t, nil, one.Address())
-	takes(t, "between nodes, before", peer, 0)
-	takes(t, "from a client, before", client, 0)
+	startEchoServer(t, two, internalPort)
+	startEchoServer(t, one, clientPort)
+	peer, client := dialFrom(t, one, internalAddress(two)), dialFrom(t, nil, one.Address())
+	checkRoundTripTime(t, "between nodes, before", peer, 0)
+	checkRoundTripTime(t, "from a client, before", client, 0)
 
-	s := &site{T: t, c: c}
-	delay := func(with Party, by time.Duration) *Trouble {
+	s := &clusterFixture{T: t, cluster: c}
+	delay := func(target Endpoint, by time.Duration) *NetworkFault {
 		t.Helper()
 		before := time.Now()
-		trouble, err := c.Delay(t.Context(), []Party{{Node: 1}}, []Party{with}, by, 0)
+		fault, err := c.Delay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{target}, by, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.did("the delay", before, trouble.At, nil)
-		return trouble
+		s.checkActionTime("the delay", before, fault.EffectiveAt, nil)
+		return fault
 	}
-	heal := func(trouble *Trouble) {
+	heal := func(fault *NetworkFault) {
 		t.Helper()
 		before := time.Now()
-		at, err := trouble.Heal(t.Context())
-		s.did("the healing", before, at, err)
+		at, err := fault.Heal(t.Context())
+		s.checkActionTime("the healing", before, at, err)
 	}
-	between := delay(Party{Node: 2}, 60*time.Millisecond)
-	takes(t, "between nodes, 60 ms each way", peer, 120*time.Millisecond)
-	takes(t, "from a client, when nodes are far apart", client, 0)
+	between := delay(Endpoint{NodeID: 2}, 60*time.Millisecond)
+	checkRoundTripTime(t, "between nodes, 60 ms each way", peer, 120*time.Millisecond)
+	checkRoundTripTime(t, "from a client, when nodes are far apart", client, 0)
 	began := time.Now()
-	fresh := call(t, one, inside(two))
+	fresh := dialFrom(t, one, internalAddress(two))
 	if took := time.Since(began); took < 120*time.Millisecond {
 		t.Errorf("a new connection was there after %v, want a round trip of 120 ms", took)
 	}
-	takes(t, "on a new connection", fresh, 120*time.Millisecond)
+	checkRoundTripTime(t, "on a new connection", fresh, 120*time.Millisecond)
 
-	more, clients := delay(Party{Node: 2}, 20*time.Millisecond), delay(Party{Clients: true}, 100*time.Millisecond)
-	takes(t, "between nodes, 60 and 20 ms", peer, 160*time.Millisecond)
-	takes(t, "from a client, 100 ms each way", client, 200*time.Millisecond)
-	// An answer does not wait until the ones before it have arrived: with them in the
-	// kernel's queue the median was 250 ms, each time.
-	const most = 225 * time.Millisecond
-	if got := least(most, 10, func() time.Duration { return roundTrips(t, client, 100, 2*time.Millisecond)[50] }); got > most {
+	extra, clients := delay(Endpoint{NodeID: 2}, 20*time.Millisecond), delay(Endpoint{AllClients: true}, 100*time.Millisecond)
+	checkRoundTripTime(t, "between nodes, 60 and 20 ms", peer, 160*time.Millisecond)
+	checkRoundTripTime(t, "from a client, 100 ms each way", client, 200*time.Millisecond)
+	// A response must not wait for earlier responses to arrive. When outbound packets stayed in the
+	// kernel's queue, the median was consistently 250 ms.
+	const maxMedian = 225 * time.Millisecond
+	if got := bestOfRetries(maxMedian, 10, func() time.Duration { return measureRoundTrips(t, client, 100, 2*time.Millisecond)[50] }); got > maxMedian {
 		t.Errorf("of 100 round trips under way together the median takes %v, want 200 ms", got)
 	}
 
 	heal(between)
-	takes(t, "between nodes, 20 ms are left", peer, 40*time.Millisecond)
-	heal(more)
+	checkRoundTripTime(t, "between nodes, 20 ms are left", peer, 40*time.Millisecond)
+	heal(extra)
 	heal(clients)
-	takes(t, "between nodes, after", peer, 0)
-	takes(t, "from a client, after", client, 0)
+	checkRoundTripTime(t, "between nodes, after", peer, 0)
+	checkRoundTripTime(t, "from a client, after", client, 0)
 	for _, n := range c.nodes {
-		out, err := n.exec(t.Context(), "iptables", "-t", holdTable, "-S")
+		out, err := n.exec(t.Context(), "iptables", "-t", delayTable, "-S")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -191,46 +192,46 @@ func TestRealDelay(t *testing.T) {
 			t.Errorf("rules are left on %s:\n%s", n, out)
 		}
 	}
-	if len(c.lines) != 0 {
-		t.Errorf("%d lines are left", len(c.lines))
+	if len(c.delayQueues) != 0 {
+		t.Errorf("%d lines are left", len(c.delayQueues))
 	}
 }
 
-// TestRealDelayThatEndsEarly ends the reading of packets behind a delay's back: they
-// pass, and whoever heals it is told.
-func TestRealDelayThatEndsEarly(t *testing.T) {
-	c := pods(t, 2)
-	answer(t, c.nodes[1], internalPort)
-	peer := call(t, c.nodes[0], inside(c.nodes[1]))
-	trouble, err := c.Delay(t.Context(), []Party{{Node: 1}}, []Party{{Node: 2}}, 50*time.Millisecond, 10*time.Millisecond)
+// TestRealDelayReportsQueueFailureOnHeal makes the delay queues stop reading while a delay is
+// active. Packets must then pass without delay, and Heal must return an error.
+func TestRealDelayReportsQueueFailureOnHeal(t *testing.T) {
+	c := startPods(t, 2)
+	startEchoServer(t, c.nodes[1], internalPort)
+	peer := dialFrom(t, c.nodes[0], internalAddress(c.nodes[1]))
+	fault, err := c.Delay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{NodeID: 2}}, 50*time.Millisecond, 10*time.Millisecond)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if trip := roundTrips(t, peer, 20, 0)[0]; trip < 80*time.Millisecond {
+	if trip := measureRoundTrips(t, peer, 20, 0)[0]; trip < 80*time.Millisecond {
 		t.Errorf("a round trip takes %v, want 80 to 120 ms", trip)
 	}
-	for _, l := range c.lines {
-		if err := l.packets.Con.SetReadDeadline(time.Now()); err != nil {
+	for _, l := range c.delayQueues {
+		if err := l.kernelQueue.Con.SetReadDeadline(time.Now()); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for deadline := time.Now().Add(10 * time.Second); roundTrips(t, peer, 1, 0)[0] > 10*time.Millisecond; {
+	for deadline := time.Now().Add(10 * time.Second); measureRoundTrips(t, peer, 1, 0)[0] > 10*time.Millisecond; {
 		if time.Now().After(deadline) {
 			t.Fatal("packets are still held back, or lost")
 		}
 	}
-	if _, err := trouble.Heal(t.Context()); err == nil || !strings.Contains(err.Error(), "held back for a part of the time only") {
+	if _, err := fault.Heal(t.Context()); err == nil || !strings.Contains(err.Error(), "held back for a part of the time only") {
 		t.Errorf("healing a delay that has ended: %v", err)
 	}
 }
 
-func TestLostPacketsAreCounted(t *testing.T) {
+func TestParseDroppedPackets(t *testing.T) {
 	t.Parallel()
 	const queues = `    1  10712     0 2    64     3     4      123  1
    11  10713     0 2 65531    50     0       99  1
 `
 	for number, want := range map[uint16]int{1: 7, 11: 50, 2: 0} {
-		if got := lostPackets(queues, number); got != want {
+		if got := parseDroppedPackets(queues, number); got != want {
 			t.Errorf("queue %d lost %d packets, want %d", number, got, want)
 		}
 	}

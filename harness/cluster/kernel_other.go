@@ -7,21 +7,21 @@ import (
 	"errors"
 )
 
-// Elsewhere the engine runs its containers on a Linux of its own, whose kernel is out
-// of reach: nobody holds packets back there.
+// errNotLinux is returned on other operating systems, where the engine runs containers in a Linux
+// virtual machine. Its kernel is not accessible, so packets cannot be delayed.
 var errNotLinux = errors.New("that takes Linux, on the machine on which the container engine runs")
 
-type line struct {
-	node  *Node
-	match string
-	users int
+type delayQueue struct {
+	node     *Node
+	match    string
+	refCount int
 }
 
-func (*Node) openLine(uint16, string) (*line, error) { return nil, errNotLinux }
+func (*Node) openDelayQueue(uint16, string) (*delayQueue, error) { return nil, errNotLinux }
 
-func (l *line) rule() string        { return l.match }
-func (*line) change(func(lag) lag)  {}
-func (*line) clear(context.Context) {}
-func (*line) trouble() error        { return nil }
-func (*line) close() error          { return nil }
-func taken(string) (int64, error)   { return 0, errNotLinux }
+func (l *delayQueue) iptablesRule() string                    { return l.match }
+func (*delayQueue) updateDelay(func(packetDelay) packetDelay) {}
+func (*delayQueue) drain(context.Context)                     {}
+func (*delayQueue) deliveryError() error                      { return nil }
+func (*delayQueue) close() error                              { return nil }
+func volumeUsedBytes(string) (int64, error)                   { return 0, errNotLinux }

@@ -10,52 +10,52 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Ports inside a node's own network namespace.
+// Ports that a node listens on inside its network namespace.
 const (
-	clientPort     = 9092
-	controllerPort = 9093
-	internalPort   = 9094
-	securedPort    = 9095
-	nearPort       = 9096
+	clientPort          = 9092
+	controllerPort      = 9093
+	internalPort        = 9094
+	securedPort         = 9095
+	containerClientPort = 9096
 )
 
-// Where a node's files are in its container.
+// Paths of a node's files inside its container.
 const (
-	stateDirectory = "/var/lib/kafkasim" // the volume
+	stateDirectory = "/var/lib/kafkasim" // mount point of the node's volume
 	dataDirectory  = stateDirectory + "/data"
 )
 
-// maxBrokers is what the addresses of one /24 hold beside the controllers, whose
-// ids and last octets begin at firstController.
+// Limits that let all nodes fit into one /24 subnet. The node IDs of dedicated controllers, which
+// are also the last octets of their addresses, start at firstControllerID.
 const (
-	maxBrokers      = 90
-	maxControllers  = 100
-	firstController = 101
+	maxBrokers        = 90
+	maxControllers    = 100
+	firstControllerID = 101
 )
 
-// layout is a cluster on paper: who runs, where, as what.
+// layout describes a cluster's nodes, their roles and their addresses.
 type layout struct {
-	spec    *scenario.Cluster
-	secured string            // security.protocol of a listener for clients that log in; "" for none
-	further map[string]string // settings
-	clients netip.Prefix      // the network on which clients reach the brokers
-	inside  netip.Prefix      // the network of brokers and controllers
-	members []member
+	spec             *scenario.Cluster
+	securityProtocol string            // security.protocol of the SECURED listener; "" if there is none
+	extraSettings    map[string]string // server.properties entries in addition to the scenario's
+	clientSubnet     netip.Prefix      // network on which clients reach the brokers
+	internalSubnet   netip.Prefix      // network between brokers and controllers
+	nodes            []nodeConfig
 }
 
-// member is one node of a layout.
-type member struct {
-	id         int
-	broker     bool
-	controller bool
-	rack       string
-	port       int // on this machine's loopback; 0 for a node that serves no clients
-	secured    int // the same, for clients that log in
+// nodeConfig holds the ID, roles and published ports of one node.
+type nodeConfig struct {
+	id              int
+	isBroker        bool
+	isController    bool
+	rack            string
+	hostPort        int // client port on the host's loopback; 0 for a dedicated controller
+	securedHostPort int // port of the SECURED listener on the host's loopback
 }
 
-// layOut lists the nodes of a cluster: brokers 1..n, then dedicated controllers
-// from 101 on; without those some brokers are controllers too, as in the simulator.
-func layOut(spec *scenario.Cluster) (*layout, error) {
+// newLayout lists the nodes of a cluster: brokers 1 to n, then dedicated controllers from 101.
+// Without dedicated controllers, some brokers also act as controllers, as in the simulator.
+func newLayout(spec *scenario.Cluster) (*layout, error) {
 	if len(spec.Brokers) > maxBrokers || spec.Controllers > maxControllers {
 		return nil, fmt.Errorf("%d brokers and %d controllers are too many for one machine; at most %d and %d are possible",
 			len(spec.Brokers), spec.Controllers, maxBrokers, maxControllers)
@@ -66,69 +66,70 @@ func layOut(spec *scenario.Cluster) (*layout, error) {
 		voting = spec.VotingBrokers()
 	}
 	for i, b := range spec.Brokers {
-		l.members = append(l.members, member{id: b.ID, broker: true, controller: slices.Contains(voting, i), rack: b.Rack})
+		l.nodes = append(l.nodes, nodeConfig{id: b.ID, isBroker: true, isController: slices.Contains(voting, i), rack: b.Rack})
 	}
 	for i := range spec.Controllers {
-		l.members = append(l.members, member{id: firstController + i, controller: true})
+		l.nodes = append(l.nodes, nodeConfig{id: firstControllerID + i, isController: true})
 	}
 	return l, nil
 }
 
-// address is a node's own in a network: its last octet is 10 + id for brokers
-// and the id for controllers.
-func address(network netip.Prefix, id int) netip.Addr {
+// nodeAddress returns a node's IP address in a subnet. The last octet is 10 + id for brokers and id
+// for dedicated controllers.
+func nodeAddress(network netip.Prefix, id int) netip.Addr {
 	octets := network.Addr().As4()
 	octets[3] = byte(id)
-	if id < firstController {
+	if id < firstControllerID {
 		octets[3] = byte(10 + id)
 	}
 	return netip.AddrFrom4(octets)
 }
 
-// near is where clients in containers of the clients' network reach a broker.
-func (l *layout) near(m *member) netip.AddrPort {
-	return netip.AddrPortFrom(address(l.clients, m.id), nearPort)
+// containerClientAddress returns the address at which containers on the client network reach a
+// broker.
+func (l *layout) containerClientAddress(m *nodeConfig) netip.AddrPort {
+	return netip.AddrPortFrom(nodeAddress(l.clientSubnet, m.id), containerClientPort)
 }
 
-// gateway is this machine's own address in a network.
-func gateway(network netip.Prefix) netip.Addr { return network.Addr().Next() }
+// gatewayAddress returns the host's IP address in a subnet.
+func gatewayAddress(network netip.Prefix) netip.Addr { return network.Addr().Next() }
 
-// name is what a node is called in container names and in messages.
-func (m *member) name() string {
-	if m.broker {
+// name returns the node's name as used in container names and messages.
+func (m *nodeConfig) name() string {
+	if m.isBroker {
 		return fmt.Sprintf("broker-%d", m.id)
 	}
 	return fmt.Sprintf("controller-%d", m.id)
 }
 
-// properties is a node's server.properties: what the layout asks for, and the
-// scenario's own settings as they were written.
-func (l *layout) properties(m *member) string {
+// serverProperties returns a node's server.properties: the settings that the layout requires,
+// followed by the scenario's settings as they were written.
+func (l *layout) serverProperties(m *nodeConfig) string {
 	var b strings.Builder
 	set := func(name, format string, args ...any) {
 		fmt.Fprintf(&b, "%s=%s\n", name, fmt.Sprintf(format, args...))
 	}
-	inside := address(l.inside, m.id)
+	internalAddr := nodeAddress(l.internalSubnet, m.id)
 	var roles, voters, listeners, advertised []string
-	for i := range l.members {
-		if other := &l.members[i]; other.controller {
-			voters = append(voters, fmt.Sprintf("%d@%v:%d", other.id, address(l.inside, other.id), controllerPort))
+	for i := range l.nodes {
+		if other := &l.nodes[i]; other.isController {
+			voters = append(voters, fmt.Sprintf("%d@%v:%d", other.id, nodeAddress(l.internalSubnet, other.id), controllerPort))
 		}
 	}
-	if m.broker {
+	if m.isBroker {
 		roles = append(roles, "broker")
-		listeners = append(listeners, fmt.Sprintf("CLIENTS://0.0.0.0:%d", clientPort), fmt.Sprintf("INTERNAL://%v:%d", inside, internalPort))
-		advertised = append(advertised, fmt.Sprintf("CLIENTS://127.0.0.1:%d", m.port), fmt.Sprintf("INTERNAL://%v:%d", inside, internalPort))
-		near := fmt.Sprintf("NEAR://%v", l.near(m))
-		listeners, advertised = append(listeners, near), append(advertised, near)
+		listeners = append(listeners, fmt.Sprintf("CLIENTS://0.0.0.0:%d", clientPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, internalPort))
+		advertised = append(advertised, fmt.Sprintf("CLIENTS://127.0.0.1:%d", m.hostPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, internalPort))
+		containerListener := fmt.Sprintf("NEAR://%v", l.containerClientAddress(m))
+		listeners, advertised = append(listeners, containerListener), append(advertised, containerListener)
 	}
-	if m.broker && l.secured != "" {
+	if m.isBroker && l.securityProtocol != "" {
 		listeners = append(listeners, fmt.Sprintf("SECURED://0.0.0.0:%d", securedPort))
-		advertised = append(advertised, fmt.Sprintf("SECURED://127.0.0.1:%d", m.secured))
+		advertised = append(advertised, fmt.Sprintf("SECURED://127.0.0.1:%d", m.securedHostPort))
 	}
-	if m.controller {
+	if m.isController {
 		roles = append(roles, "controller")
-		listeners = append(listeners, fmt.Sprintf("CONTROLLER://%v:%d", inside, controllerPort))
+		listeners = append(listeners, fmt.Sprintf("CONTROLLER://%v:%d", internalAddr, controllerPort))
 	}
 	set("process.roles", "%s", strings.Join(roles, ","))
 	set("node.id", "%d", m.id)
@@ -136,39 +137,41 @@ func (l *layout) properties(m *member) string {
 	set("controller.listener.names", "CONTROLLER")
 	set("listeners", "%s", strings.Join(listeners, ","))
 	protocols := "CLIENTS:PLAINTEXT,NEAR:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT"
-	if l.secured != "" {
-		protocols += ",SECURED:" + l.secured
+	if l.securityProtocol != "" {
+		protocols += ",SECURED:" + l.securityProtocol
 	}
 	set("listener.security.protocol.map", "%s", protocols)
 	set("log.dirs", dataDirectory)
-	if m.broker {
+	if m.isBroker {
 		set("advertised.listeners", "%s", strings.Join(advertised, ","))
 		set("inter.broker.listener.name", "INTERNAL")
 		if m.rack != "" {
 			set("broker.rack", "%s", m.rack)
 		}
 	}
-	l.common(set)
+	l.setCommonProperties(set)
 	return b.String()
 }
 
-// common sets what every node of the cluster has. Internal topics that no scenario is about
-// get as many replicas as there are brokers for, and no client makes a topic by asking for it.
-func (l *layout) common(set func(name, format string, args ...any)) {
-	few := min(3, len(l.spec.Brokers))
+// setCommonProperties sets the properties that all nodes share. It disables automatic topic
+// creation and limits the replication factor of internal topics that scenarios do not configure to
+// the number of brokers.
+func (l *layout) setCommonProperties(set func(name, format string, args ...any)) {
+	replicationFactor := min(3, len(l.spec.Brokers))
 	set("auto.create.topics.enable", "false")
-	set("transaction.state.log.replication.factor", "%d", few)
-	set("transaction.state.log.min.isr", "%d", min(2, few))
-	set("share.coordinator.state.topic.replication.factor", "%d", few)
-	set("share.coordinator.state.topic.min.isr", "%d", min(2, few))
+	set("transaction.state.log.replication.factor", "%d", replicationFactor)
+	set("transaction.state.log.min.isr", "%d", min(2, replicationFactor))
+	set("share.coordinator.state.topic.replication.factor", "%d", replicationFactor)
+	set("share.coordinator.state.topic.min.isr", "%d", min(2, replicationFactor))
 	settings := slices.SortedFunc(slices.Values(l.spec.Settings), func(a, b scenario.Setting) int { return strings.Compare(a.Name, b.Name) })
 	for _, s := range settings {
 		set(s.Name, "%s", s.Value)
 	}
-	for _, name := range slices.Sorted(maps.Keys(l.further)) {
-		set(name, "%s", l.further[name])
+	for _, name := range slices.Sorted(maps.Keys(l.extraSettings)) {
+		set(name, "%s", l.extraSettings[name])
 	}
 }
 
-// release is the release line of a behaviour version, as kafka-storage takes it.
-func release(v scenario.Version) string { return fmt.Sprintf("4.%d", v-scenario.V40) }
+// releaseVersion returns the Kafka release line of a scenario version, such as "4.3", in the form
+// that kafka-storage accepts.
+func releaseVersion(v scenario.Version) string { return fmt.Sprintf("4.%d", v-scenario.V40) }

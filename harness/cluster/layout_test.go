@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// parse reads a scenario whose cluster is written on one line.
-func parse(t *testing.T, cluster string) *scenario.Spec {
+// parseClusterSpec returns a minimal scenario with the given one-line YAML cluster definition.
+func parseClusterSpec(t *testing.T, cluster string) *scenario.Spec {
 	t.Helper()
 	text := "scenario: test\nduration: 1 s\ncluster: " + cluster + "\ntopics: [{name: events, partitions: 1, replication_factor: 1}]\n"
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
@@ -21,23 +21,23 @@ func parse(t *testing.T, cluster string) *scenario.Spec {
 	return spec
 }
 
-// laidOut is a cluster's layout with networks and ports as if they had been made.
-func laidOut(t *testing.T, cluster string) *layout {
+// newTestLayout returns a cluster's layout with made-up subnets and host ports.
+func newTestLayout(t *testing.T, cluster string) *layout {
 	t.Helper()
-	l, err := layOut(&parse(t, cluster).Clusters[0])
+	l, err := newLayout(&parseClusterSpec(t, cluster).Clusters[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.clients, l.inside = netip.MustParsePrefix("10.213.1.0/24"), netip.MustParsePrefix("10.213.2.0/24")
-	for i := range l.members {
-		l.members[i].port = 40_001 + i
+	l.clientSubnet, l.internalSubnet = netip.MustParsePrefix("10.213.1.0/24"), netip.MustParsePrefix("10.213.2.0/24")
+	for i := range l.nodes {
+		l.nodes[i].hostPort = 40_001 + i
 	}
 	return l
 }
 
-func TestPropertiesOfDedicatedNodes(t *testing.T) {
+func TestServerPropertiesWithDedicatedController(t *testing.T) {
 	t.Parallel()
-	l := laidOut(t, `{brokers: 2, controllers: 1, racks: [north, south], config: {num.replica.fetchers: 4, broker.session.timeout.ms: 6000, offsets.topic.replication.factor: 3}}`)
+	l := newTestLayout(t, `{brokers: 2, controllers: 1, racks: [north, south], config: {num.replica.fetchers: 4, broker.session.timeout.ms: 6000, offsets.topic.replication.factor: 3}}`)
 	shared := `auto.create.topics.enable=false
 transaction.state.log.replication.factor=2
 transaction.state.log.min.isr=2
@@ -75,33 +75,33 @@ listeners=CONTROLLER://10.213.2.101:9093
 listener.security.protocol.map=CLIENTS:PLAINTEXT,NEAR:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
 log.dirs=/var/lib/kafkasim/data
 ` + shared}
-	for i := range l.members {
-		if got := l.properties(&l.members[i]); got != want[i] {
-			t.Errorf("properties of %s:\n%s\nwant:\n%s", l.members[i].name(), got, want[i])
+	for i := range l.nodes {
+		if got := l.serverProperties(&l.nodes[i]); got != want[i] {
+			t.Errorf("properties of %s:\n%s\nwant:\n%s", l.nodes[i].name(), got, want[i])
 		}
 	}
 }
 
-// TestSomeBrokersVote: of more than three brokers without dedicated controllers, those are
-// controllers too that are so in the simulator.
-func TestSomeBrokersVote(t *testing.T) {
+// TestCombinedModeVotersMatchSimulator checks that, with more than three brokers and no dedicated
+// controllers, the same brokers act as controllers as in the simulator.
+func TestCombinedModeVotersMatchSimulator(t *testing.T) {
 	t.Parallel()
-	l := laidOut(t, `{brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: c}], controllers: 0}`)
+	l := newTestLayout(t, `{brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: c}], controllers: 0}`)
 	for i, want := range []string{"broker,controller", "broker", "broker,controller", "broker,controller"} {
-		got := l.properties(&l.members[i])
+		got := l.serverProperties(&l.nodes[i])
 		if !strings.Contains(got, "process.roles="+want+"\n") || !strings.Contains(got, "controller.quorum.voters=1@10.213.2.11:9093,3@10.213.2.13:9093,4@10.213.2.14:9093\n") {
 			t.Errorf("broker %d:\n%s", i+1, got)
 		}
 	}
 }
 
-func TestPropertiesOfCombinedNodes(t *testing.T) {
+func TestServerPropertiesInCombinedMode(t *testing.T) {
 	t.Parallel()
-	l := laidOut(t, `{brokers: 3, controllers: 0}`)
-	if len(l.members) != 3 {
-		t.Fatalf("%d nodes, want the 3 brokers", len(l.members))
+	l := newTestLayout(t, `{brokers: 3, controllers: 0}`)
+	if len(l.nodes) != 3 {
+		t.Fatalf("%d nodes, want the 3 brokers", len(l.nodes))
 	}
-	got := l.properties(&l.members[2])
+	got := l.serverProperties(&l.nodes[2])
 	for _, want := range []string{
 		"process.roles=broker,controller\n",
 		"controller.quorum.voters=1@10.213.2.11:9093,2@10.213.2.12:9093,3@10.213.2.13:9093\n",
@@ -116,15 +116,15 @@ func TestPropertiesOfCombinedNodes(t *testing.T) {
 	}
 }
 
-func TestAddressesAreDistinct(t *testing.T) {
+func TestNodeAddressesAreDistinct(t *testing.T) {
 	t.Parallel()
 	network := netip.MustParsePrefix("10.213.2.0/24")
-	owner := map[netip.Addr]int{gateway(network): 0}
-	for id := 1; id < firstController+maxControllers; id++ {
-		if id > maxBrokers && id < firstController {
+	owner := map[netip.Addr]int{gatewayAddress(network): 0}
+	for id := 1; id < firstControllerID+maxControllers; id++ {
+		if id > maxBrokers && id < firstControllerID {
 			continue
 		}
-		a := address(network, id)
+		a := nodeAddress(network, id)
 		if other, taken := owner[a]; taken {
 			t.Errorf("nodes %d and %d have the address %v", other, id, a)
 		}
@@ -135,7 +135,7 @@ func TestAddressesAreDistinct(t *testing.T) {
 	}
 }
 
-func TestStartRefusesWhatItCannotRun(t *testing.T) {
+func TestStartRejectsUnsupportedClusters(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		cluster, kafka, want string
@@ -143,18 +143,18 @@ func TestStartRefusesWhatItCannotRun(t *testing.T) {
 		{`{brokers: 91}`, "4.3.1", "91 brokers and 1 controllers are too many for one machine; at most 90 and 100 are possible"},
 		{`{brokers: 1, kafka: "4.1"}`, "4.3.1", "the scenario is of Kafka 4.1 and the image some/image:tag has 4.3.1; take an image of the same line"},
 	} {
-		_, err := Start(t.Context(), parse(t, c.cluster), 0, Options{Image: image.Image{Name: "some/image:tag", Kafka: c.kafka}})
+		_, err := Start(t.Context(), parseClusterSpec(t, c.cluster), 0, Options{Image: image.Image{Name: "some/image:tag", KafkaVersion: c.kafka}})
 		if err == nil || err.Error() != c.want {
 			t.Errorf("%s: %v, want %q", c.cluster, err, c.want)
 		}
 	}
 }
 
-func TestDefaultKafkaIsOfTheLine(t *testing.T) {
+func TestDefaultKafkaVersionMatchesReleaseLine(t *testing.T) {
 	t.Parallel()
 	for v := scenario.V40; v <= scenario.V43; v++ {
-		if got := image.DefaultKafka(v); !strings.HasPrefix(got, release(v)+".") {
-			t.Errorf("a scenario of Kafka %s is run with %s", release(v), got)
+		if got := image.DefaultKafkaVersion(v); !strings.HasPrefix(got, releaseVersion(v)+".") {
+			t.Errorf("a scenario of Kafka %s is run with %s", releaseVersion(v), got)
 		}
 	}
 }

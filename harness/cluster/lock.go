@@ -11,12 +11,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Exclusive waits until no other process of this machine runs real Kafka, and
-// keeps others waiting until release is called or this process ends. Two clusters
-// at a time on a small machine would spoil each other's measurements. The lock is
-// the file kafkasim-kafka.lock in the directory for temporary files; a process
-// that has it must not ask again.
-func Exclusive(ctx context.Context) (release func(), err error) {
+// AcquireMachineLock waits until no other process on this machine is running real Kafka, and blocks
+// other processes until release is called or this process exits. Two concurrent clusters on a small
+// machine would distort each other's measurements. The lock is the file kafkasim-kafka.lock in the
+// temporary directory. It is not reentrant.
+func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 	path := filepath.Join(os.TempDir(), "kafkasim-kafka.lock")
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644) //nolint:gosec // other users may wait for it too
 	if err != nil {

@@ -14,23 +14,23 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 )
 
-// stampLayout is how log4j2.properties writes the instant of an event, and how
-// Logs begins each line: UTC, milliseconds.
-const stampLayout = "2006-01-02T15:04:05.000Z"
+// timestampLayout is the timestamp format that log4j2.properties configures and that every line
+// from Logs starts with: UTC with milliseconds.
+const timestampLayout = "2006-01-02T15:04:05.000Z"
 
-// Logs is everything that Kafka's process wrote, in all its lives, in order. Each
-// line begins with an instant: the one at which Kafka logged it, or, for a line
-// without one of its own (a stack trace, Java's own words), the one at which the
-// engine got it.
+// Logs returns the output of all incarnations of the node's Kafka process, in order. Each line
+// starts with the time at which Kafka logged it. Lines without their own timestamp, such as stack
+// traces and JVM messages, get the time at which the container engine received them.
 func (n *Node) Logs(ctx context.Context) ([]byte, error) {
-	raw, err := n.output(ctx, "all")
-	return stamped(raw), err
+	raw, err := n.containerLogs(ctx, "all")
+	return normalizeTimestamps(raw), err
 }
 
-// output is the last lines of Kafka's process, or all, each after the instant at which
-// the engine got it (RFC 3339, nanoseconds, UTC) and a blank.
-func (n *Node) output(ctx context.Context, last string) ([]byte, error) {
-	stream, err := n.docker().ContainerLogs(ctx, n.kafka.GetContainerID(), client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true, Tail: last})
+// containerLogs returns the last lines of the Kafka container's output; tail is a line count or
+// "all". Each line is prefixed with the time at which the engine received it (RFC 3339 with
+// nanoseconds, UTC) and a space.
+func (n *Node) containerLogs(ctx context.Context, tail string) ([]byte, error) {
+	stream, err := n.dockerClient().ContainerLogs(ctx, n.kafka.GetContainerID(), client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true, Tail: tail})
 	var lines bytes.Buffer
 	if err == nil {
 		_, err = stdcopy.StdCopy(&lines, &lines, stream)
@@ -42,8 +42,9 @@ func (n *Node) output(ctx context.Context, last string) ([]byte, error) {
 	return lines.Bytes(), nil
 }
 
-// stamped replaces the engine's instants where a line has its own.
-func stamped(raw []byte) []byte {
+// normalizeTimestamps leaves one timestamp on each log line: Kafka's own if the line has one, and
+// otherwise the container engine's in the same format.
+func normalizeTimestamps(raw []byte) []byte {
 	out := make([]byte, 0, len(raw))
 	for line := range bytes.Lines(raw) {
 		received, text, found := bytes.Cut(line, []byte{' '})
@@ -51,42 +52,42 @@ func stamped(raw []byte) []byte {
 		switch {
 		case !found || err != nil:
 			out = append(out, line...)
-		case beginsWithStamp(text):
+		case hasTimestamp(text):
 			out = append(out, text...)
 		default:
-			out = at.UTC().AppendFormat(out, stampLayout)
+			out = at.UTC().AppendFormat(out, timestampLayout)
 			out = append(append(out, ' '), text...)
 		}
 	}
 	return out
 }
 
-// beginsWithStamp reports whether a line says itself when it was logged.
-func beginsWithStamp(line []byte) bool {
-	if len(line) < len(stampLayout) {
+// hasTimestamp reports whether a log line starts with a timestamp in timestampLayout.
+func hasTimestamp(line []byte) bool {
+	if len(line) < len(timestampLayout) {
 		return false
 	}
-	_, err := time.Parse(stampLayout, string(line[:len(stampLayout)]))
+	_, err := time.Parse(timestampLayout, string(line[:len(timestampLayout)]))
 	return err == nil
 }
 
-// MetadataLog is the node's copy of the metadata log (__cluster_metadata-0): its
-// segments in order, as they are on disk now, up to the last whole batch. It can
-// be read whether the process runs, is frozen or has ended. Of a node that has
-// not yet written any it is empty.
+// MetadataLog returns the node's replica of the metadata log (__cluster_metadata-0): its segments
+// as they are on disk now, concatenated in order, up to the last complete batch. It works whether
+// the process is running, paused or stopped. The result is empty if the node has not written a
+// segment yet.
 func (n *Node) MetadataLog(ctx context.Context) ([]byte, error) {
 	const script = `for f in ` + dataDirectory + `/__cluster_metadata-0/*.log; do [ ! -e "$f" ] || cat "$f"; done`
 	raw, err := n.exec(ctx, "sh", "-c", script)
 	if err != nil {
 		return nil, fmt.Errorf("the metadata log of %s cannot be read: %w", n, err)
 	}
-	return wholeBatches(raw), nil
+	return trimPartialBatch(raw), nil
 }
 
-// wholeBatches cuts off a batch at the end that was still being written, or never
-// was to its end. A batch begins with its offset (8 bytes) and the length of what
-// follows (4 bytes): "Record Batch" in Kafka's message format.
-func wholeBatches(log []byte) []byte {
+// trimPartialBatch removes an incomplete record batch from the end of a log. A batch starts with
+// its base offset (8 bytes) and the length of the rest (4 bytes); see "Record Batch" in Kafka's
+// message format.
+func trimPartialBatch(log []byte) []byte {
 	const header = 12
 	end := 0
 	for end+header <= len(log) {

@@ -11,87 +11,87 @@ import (
 	"time"
 )
 
-// Interfaces of a pod: see makePod.
+// Network interfaces of a pod. Their order is fixed by createPod.
 const (
-	clientInterface = "eth0"
-	insideInterface = "eth1"
+	clientInterface   = "eth0"
+	internalInterface = "eth1"
 )
 
-// toClients matches what a node sends to clients.
-const toClients = "OUTPUT -o " + clientInterface
+// toClientsMatch is the iptables chain and match for packets that a node sends to clients.
+const toClientsMatch = "OUTPUT -o " + clientInterface
 
-// Tables of a pod's packet filter. What is held back passes the first, and what is
-// dropped the second: packets that are under way when a cut begins are lost.
+// The iptables tables used for delays and for drops. Packets pass the delay table before the filter
+// table, so packets that are still being delayed when a network partition begins are lost.
 const (
-	holdTable   = "mangle"
+	delayTable  = "mangle"
 	filterTable = "filter"
 )
 
-// A Party is one end of what is cut or disturbed: a node, or all clients.
-type Party struct {
-	Node    int  // its id; ignored for clients
-	Clients bool // everybody on this machine who uses the published ports
+// An Endpoint is one side of a network fault: either a node or all clients.
+type Endpoint struct {
+	NodeID     int  // ignored if AllClients is set
+	AllClients bool // all clients on the host that use the published ports
 }
 
-// Trouble is something wrong with the network, until it heals.
-type Trouble struct {
-	Began time.Time // when it was there somewhere
-	At    time.Time // when it was there everywhere
+// A NetworkFault is an injected partition, packet loss or delay. It lasts until Heal is called.
+type NetworkFault struct {
+	StartedAt   time.Time // when the fault took effect on the first node
+	EffectiveAt time.Time // when the fault had taken effect on all nodes
 
-	// undo says when the trouble was over; the zero time while it is not.
-	undo    func(ctx context.Context) (time.Time, error)
-	healing sync.Mutex
-	healed  bool
+	// undo removes the fault and returns when it ended, or the zero time if it is still in effect.
+	undo   func(ctx context.Context) (time.Time, error)
+	healMu sync.Mutex
+	healed bool
 }
 
-// Cut drops every packet between each party of a and each of b, in both
-// directions and without a word to the sender, from Trouble.At until it heals.
-// Open connections stay and hang, as in a network that has fallen apart.
+// PartitionNetwork silently drops every packet between the endpoints in a and those in b, in both
+// directions, from NetworkFault.EffectiveAt until the fault is healed. Open connections hang
+// instead of closing, as in a real network partition.
 //
-// Both directions are cut at the same end, in one step: with a rule at each end one
-// direction would go on for some milliseconds, in which a follower fetches again and
-// again, and whether its request or the answer is lost decides how long TCP is silent
-// afterwards. What a node sends itself into the cut it does not take for sent; its TCP
-// waits with a probe timer then instead of a retransmission timer, which runs alike.
-func (c *Cluster) Cut(ctx context.Context, a, b []Party) (*Trouble, error) {
-	rules, err := c.around(a, b)
+// Both directions are blocked atomically at the same end. With a rule at each end, one direction
+// would stay open for a few milliseconds, in which a follower fetches repeatedly, and whether its
+// request or the response is lost determines how long TCP stalls afterwards. A node does not treat
+// packets dropped by its own rules as sent, so its TCP stack waits on the probe timer instead of
+// the retransmission timer; both timers behave alike.
+func (c *Cluster) PartitionNetwork(ctx context.Context, a, b []Endpoint) (*NetworkFault, error) {
+	rules, err := c.oneSidedMatches(a, b)
 	if err != nil {
 		return nil, err
 	}
-	return c.drop(ctx, rules, "-j DROP")
+	return c.installDropRules(ctx, rules, "-j DROP")
 }
 
-// Lose loses packets between each party of a and each of b, each packet with
-// probability loss and independently in each direction; with an empty b it does so
-// between a and all others, clients included.
-func (c *Cluster) Lose(ctx context.Context, a, b []Party, loss float64) (*Trouble, error) {
+// InjectPacketLoss drops packets between the endpoints in a and those in b with probability loss,
+// independently for each packet and direction. An empty b means all other nodes and the clients.
+func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []Endpoint, loss float64) (*NetworkFault, error) {
 	if loss <= 0 || loss > 1 {
 		return nil, fmt.Errorf("a loss of %v is not a probability above 0", loss)
 	}
 	if len(b) == 0 {
-		b = c.others(a)
+		b = c.endpointsExcept(a)
 	}
-	rules, err := c.between(a, b)
+	rules, err := c.inboundMatches(a, b)
 	if err != nil {
 		return nil, err
 	}
-	return c.drop(ctx, rules, "-m statistic --mode random --probability "+strconv.FormatFloat(loss, 'f', -1, 64)+" -j DROP")
+	return c.installDropRules(ctx, rules, "-m statistic --mode random --probability "+strconv.FormatFloat(loss, 'f', -1, 64)+" -j DROP")
 }
 
-// others is everybody who is not in a.
-func (c *Cluster) others(a []Party) []Party {
-	rest := []Party{{Clients: true}}
+// endpointsExcept returns the clients and all nodes that are not in a.
+func (c *Cluster) endpointsExcept(a []Endpoint) []Endpoint {
+	rest := []Endpoint{{AllClients: true}}
 	for _, n := range c.nodes {
-		if p := (Party{Node: n.member.id}); !slices.Contains(a, p) {
+		if p := (Endpoint{NodeID: n.config.id}); !slices.Contains(a, p) {
 			rest = append(rest, p)
 		}
 	}
 	return rest
 }
 
-// drop puts up rules that drop all or some of what they match.
-func (c *Cluster) drop(ctx context.Context, rules map[*Node][]string, verdict string) (*Trouble, error) {
-	if err := c.CheckTools(); err != nil {
+// installDropRules installs iptables rules that apply verdict to the matching packets, dropping
+// some or all of them.
+func (c *Cluster) installDropRules(ctx context.Context, rules map[*Node][]string, verdict string) (*NetworkFault, error) {
+	if err := c.CheckNetworkTools(); err != nil {
 		return nil, err
 	}
 	for _, matches := range rules {
@@ -99,113 +99,116 @@ func (c *Cluster) drop(ctx context.Context, rules map[*Node][]string, verdict st
 			matches[i] += " " + verdict
 		}
 	}
-	t := &Trouble{undo: func(ctx context.Context) (time.Time, error) {
-		_, last, err := c.apply(ctx, filterTable, rules, "-D")
+	f := &NetworkFault{undo: func(ctx context.Context) (time.Time, error) {
+		_, last, err := c.applyRules(ctx, filterTable, rules, "-D")
 		if err != nil {
 			return time.Time{}, err
 		}
 		return last, nil
 	}}
 	var err error
-	t.Began, t.At, err = c.apply(ctx, filterTable, rules, "-A")
+	f.StartedAt, f.EffectiveAt, err = c.applyRules(ctx, filterTable, rules, "-A")
 	if err != nil {
-		_, healing := t.Heal(context.WithoutCancel(ctx))
-		return nil, errors.Join(err, healing)
+		_, healErr := f.Heal(context.WithoutCancel(ctx))
+		return nil, errors.Join(err, healErr)
 	}
-	return t, nil
+	return f, nil
 }
 
-// CheckTools says why nothing can be done to a network here, if so.
-func (c *Cluster) CheckTools() error {
-	if c.options.Image.Tools {
+// CheckNetworkTools returns an error if no available image has the tools needed to inject network
+// faults.
+func (c *Cluster) CheckNetworkTools() error {
+	if c.options.Image.HasNetworkTools {
 		return nil
 	}
-	return fmt.Errorf("the image %s has no tools to disturb a network, and no other image with them is there; `make kafka-image` builds one", c.options.Image.Sidecar)
+	return fmt.Errorf("the image %s has no tools to disturb a network, and no other image with them is there; `make kafka-image` builds one", c.options.Image.SidecarImage)
 }
 
-// around are what rules begin with that are for the packets between a and b, all of
-// them at the end that has fewer nodes: by namespace, a chain and what matches.
-func (c *Cluster) around(a, b []Party) (map[*Node][]string, error) {
+// oneSidedMatches returns, by node, the iptables chains and matches for the packets between a and
+// b. Both directions are matched on the side that has fewer endpoints.
+func (c *Cluster) oneSidedMatches(a, b []Endpoint) (map[*Node][]string, error) {
 	if len(b) < len(a) {
 		a, b = b, a
 	}
-	return c.matches(a, b, func(add func(*Node, string), one, other *Node) {
-		there := address(c.layout.inside, other.ID())
-		add(one, fmt.Sprintf("INPUT -s %v", there))
-		add(one, fmt.Sprintf("OUTPUT -d %v", there))
+	return c.buildMatches(a, b, func(add func(*Node, string), one, other *Node) {
+		peerAddr := nodeAddress(c.layout.internalSubnet, other.ID())
+		add(one, fmt.Sprintf("INPUT -s %v", peerAddr))
+		add(one, fmt.Sprintf("OUTPUT -d %v", peerAddr))
 	})
 }
 
-// between are the same where the packets arrive, so that to the sender they look sent.
-func (c *Cluster) between(a, b []Party) (map[*Node][]string, error) {
-	return c.matches(a, b, func(add func(*Node, string), one, other *Node) {
-		add(one, fmt.Sprintf("INPUT -s %v", address(c.layout.inside, other.ID())))
-		add(other, fmt.Sprintf("INPUT -s %v", address(c.layout.inside, one.ID())))
+// inboundMatches returns, by node, the iptables chains and matches for the packets between a and b.
+// Packets between nodes are matched at the receiver, so the sender sees them as sent.
+func (c *Cluster) inboundMatches(a, b []Endpoint) (map[*Node][]string, error) {
+	return c.buildMatches(a, b, func(add func(*Node, string), one, other *Node) {
+		add(one, fmt.Sprintf("INPUT -s %v", nodeAddress(c.layout.internalSubnet, other.ID())))
+		add(other, fmt.Sprintf("INPUT -s %v", nodeAddress(c.layout.internalSubnet, one.ID())))
 	})
 }
 
-// matches lets pair add what matches the packets between each node of a and each of b.
-// Towards clients the node's end is the only one that is ours.
-func (c *Cluster) matches(a, b []Party, pair func(add func(*Node, string), one, other *Node)) (map[*Node][]string, error) {
+// buildMatches calls addPair for each pair of a node in a and a node in b, and returns the
+// collected matches by node. Client traffic is always matched at the node, because the harness does
+// not control the clients' end.
+func (c *Cluster) buildMatches(a, b []Endpoint, addPair func(add func(*Node, string), one, other *Node)) (map[*Node][]string, error) {
 	matches := make(map[*Node][]string)
 	add := func(n *Node, match string) {
 		if !slices.Contains(matches[n], match) {
 			matches[n] = append(matches[n], match)
 		}
 	}
-	for _, both := range pairs(a, b) {
-		one, err := c.find(both[0])
+	for _, endpoints := range endpointPairs(a, b) {
+		one, err := c.nodeOf(endpoints[0])
 		if err != nil {
 			return nil, err
 		}
-		if both[1].Clients {
+		if endpoints[1].AllClients {
 			add(one, "INPUT -i "+clientInterface)
-			add(one, toClients)
+			add(one, toClientsMatch)
 			continue
 		}
-		other, err := c.find(both[1])
+		other, err := c.nodeOf(endpoints[1])
 		if err != nil {
 			return nil, err
 		}
-		pair(add, one, other)
+		addPair(add, one, other)
 	}
 	return matches, nil
 }
 
-// pairs are each party of a with each of b, clients last.
-func pairs(a, b []Party) (all [][2]Party) {
+// endpointPairs returns every pair of distinct endpoints from a and b. If a pair includes the
+// clients, they come second.
+func endpointPairs(a, b []Endpoint) (all [][2]Endpoint) {
 	for _, p := range a {
 		for _, q := range b {
 			switch {
 			case p == q:
-			case p.Clients:
-				all = append(all, [2]Party{q, p})
+			case p.AllClients:
+				all = append(all, [2]Endpoint{q, p})
 			default:
-				all = append(all, [2]Party{p, q})
+				all = append(all, [2]Endpoint{p, q})
 			}
 		}
 	}
 	return all
 }
 
-// find is the node that a party is.
-func (c *Cluster) find(p Party) (*Node, error) {
-	if n, ok := c.Node(p.Node); ok {
+// nodeOf returns the node that an endpoint refers to.
+func (c *Cluster) nodeOf(p Endpoint) (*Node, error) {
+	if n, ok := c.Node(p.NodeID); ok {
 		return n, nil
 	}
-	return nil, fmt.Errorf("there is no node %d", p.Node)
+	return nil, fmt.Errorf("there is no node %d", p.NodeID)
 }
 
-// apply adds (-A) or deletes (-D) rules: all of a namespace at once, all
-// namespaces at the same time. It says when the first and the last stood, by this
-// machine's clock.
-func (c *Cluster) apply(ctx context.Context, table string, rules map[*Node][]string, action string) (first, last time.Time, err error) {
+// applyRules adds (-A) or deletes (-D) iptables rules, atomically within each node and concurrently
+// across nodes. It returns the host times at which the first and the last node finished.
+func (c *Cluster) applyRules(ctx context.Context, table string, rules map[*Node][]string, action string) (first, last time.Time, err error) {
 	var mu sync.Mutex
-	err = each(c.nodes, func(n *Node) error {
+	err = forEachNode(c.nodes, func(n *Node) error {
 		if len(rules[n]) == 0 {
 			return nil
 		}
-		at, err := n.filter(ctx, table, rules[n], action)
+		at, err := n.updateIptables(ctx, table, rules[n], action)
 		if err != nil {
 			return err
 		}
@@ -222,18 +225,19 @@ func (c *Cluster) apply(ctx context.Context, table string, rules map[*Node][]str
 	return first, last, err
 }
 
-// filter changes a table of a pod's namespace in one step and says when that was
-// done: containers share this machine's clock.
-func (n *Node) filter(ctx context.Context, table string, rules []string, action string) (time.Time, error) {
+// updateIptables atomically changes an iptables table in the pod's network namespace and returns
+// the time of the change. The time is comparable with the host's, because containers share its
+// clock.
+func (n *Node) updateIptables(ctx context.Context, table string, rules []string, action string) (time.Time, error) {
 	var text strings.Builder
 	text.WriteString("*" + table + "\n")
 	for _, rule := range rules {
 		text.WriteString(action + " " + rule + "\n")
 	}
 	text.WriteString("COMMIT\n")
-	asked, cancel := lasting(ctx)
+	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	out, err := n.exec(asked, "sh", "-c", `printf %s "$1" | iptables-restore -w 5 -n && date +%s%N`, "sh", text.String())
+	out, err := n.exec(engineCtx, "sh", "-c", `printf %s "$1" | iptables-restore -w 5 -n && date +%s%N`, "sh", text.String())
 	if err != nil {
 		return time.Time{}, fmt.Errorf("the packet filter of %s cannot be changed: %w", n, err)
 	}
@@ -244,15 +248,15 @@ func (n *Node) filter(ctx context.Context, table string, rules []string, action 
 	return time.Unix(0, ns), nil
 }
 
-// Heal ends the trouble and says when it was over everywhere. Healing again does
+// Heal removes the fault and returns the time at which it had ended on all nodes. Further calls do
 // nothing.
-func (t *Trouble) Heal(ctx context.Context) (time.Time, error) {
-	t.healing.Lock()
-	defer t.healing.Unlock()
-	if t.healed {
+func (f *NetworkFault) Heal(ctx context.Context) (time.Time, error) {
+	f.healMu.Lock()
+	defer f.healMu.Unlock()
+	if f.healed {
 		return time.Time{}, nil
 	}
-	at, err := t.undo(ctx)
-	t.healed = !at.IsZero()
+	at, err := f.undo(ctx)
+	f.healed = !at.IsZero()
 	return at, err
 }

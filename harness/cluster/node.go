@@ -21,78 +21,79 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 )
 
-// A Node is a broker, a controller, or both. Its methods may be called from
-// several goroutines.
+// A Node is a broker, a controller, or both. Its methods are safe for concurrent use.
 type Node struct {
 	cluster *Cluster
-	member  *member
-	pod     testcontainers.Container // the sidecar
-	kafka   testcontainers.Container // Kafka's
+	config  *nodeConfig
+	pod     testcontainers.Container // sidecar container that holds the network namespace
+	kafka   testcontainers.Container // container that runs Kafka
 
 	mu      sync.Mutex
-	process *os.Process // Kafka's, where it is one of this machine's that may be signalled; else nil
-	pid     int         // of that process, 0 otherwise
-	podPID  int         // of the sidecar's process, where it is one of this machine's; else 0
-	killed  bool        // and perhaps not yet gone
-	usage   meter
+	process *os.Process // the Kafka process; nil unless it is local and can be signaled
+	pid     int         // PID of the Kafka process if it is local, otherwise 0
+	podPID  int         // PID of the sidecar process if it is local, otherwise 0
+	killed  bool        // SIGKILL was sent, but the process may not have exited yet
+	usage   cpuMeter
 }
 
-// ID is the node's id in Kafka.
-func (n *Node) ID() int { return n.member.id }
+// ID returns the node's Kafka node.id.
+func (n *Node) ID() int { return n.config.id }
 
-// Broker reports whether the node is a broker.
-func (n *Node) Broker() bool { return n.member.broker }
+// IsBroker reports whether the node is a broker.
+func (n *Node) IsBroker() bool { return n.config.isBroker }
 
-// Controller reports whether the node is a voter of the controller quorum.
-func (n *Node) Controller() bool { return n.member.controller }
+// IsController reports whether the node is a voter in the controller quorum.
+func (n *Node) IsController() bool { return n.config.isController }
 
-// Address is where clients on this machine reach the broker.
-func (n *Node) Address() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(n.member.port)) }
-
-// Secured is where clients on this machine log in to the broker.
-func (n *Node) Secured() string {
-	return net.JoinHostPort("127.0.0.1", strconv.Itoa(n.member.secured))
+// Address returns the address at which clients on the host reach the broker.
+func (n *Node) Address() string {
+	return net.JoinHostPort("127.0.0.1", strconv.Itoa(n.config.hostPort))
 }
 
-// String names the node as the scenario language does.
-func (n *Node) String() string { return strings.Replace(n.member.name(), "-", " ", 1) }
+// SecuredAddress returns the host address of the broker's SECURED listener.
+func (n *Node) SecuredAddress() string {
+	return net.JoinHostPort("127.0.0.1", strconv.Itoa(n.config.securedHostPort))
+}
 
-// Running reports whether Kafka's process is there, frozen or not.
-func (n *Node) Running() bool {
+// String returns the node's name as written in scenarios, such as "broker 1".
+func (n *Node) String() string { return strings.Replace(n.config.name(), "-", " ", 1) }
+
+// IsRunning reports whether the Kafka process exists. A paused process counts as running.
+func (n *Node) IsRunning() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	state, err := n.state(ctx)
+	state, err := n.containerState(ctx)
 	return err == nil && state.Running
 }
 
-// Start starts Kafka's process, on the data that is there and at the same
-// address, and says when it began. It does not wait for Kafka.
+// Start starts the Kafka process with its existing data and address, and returns the start time. It
+// does not wait for Kafka to become ready.
 func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.killed {
-		if _, err := n.Exited(ctx); err != nil {
+		if _, err := n.WaitForExit(ctx); err != nil {
 			return time.Time{}, err
 		}
 	}
-	state, err := n.state(ctx)
+	state, err := n.containerState(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
 	if state.Running {
 		return time.Time{}, fmt.Errorf("%s cannot be started: it runs", n)
 	}
-	asked, cancel := lasting(ctx)
+	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	if err := n.kafka.Start(asked); err != nil {
+	if err := n.kafka.Start(engineCtx); err != nil {
 		return time.Time{}, fmt.Errorf("%s cannot be started: %w", n, engine.Explain(err))
 	}
-	if state, err = n.state(ctx); err != nil {
+	if state, err = n.containerState(ctx); err != nil {
 		return time.Time{}, err
 	}
 	n.killed = false
-	n.usage.ended()
-	n.process, n.pid = processOf(state.Pid, n.kafka.GetContainerID())
+	n.usage.recordRestart()
+	n.process, n.pid = findLocalProcess(state.Pid, n.kafka.GetContainerID())
 	began, err := time.Parse(time.RFC3339Nano, state.StartedAt)
 	if err != nil {
 		return time.Time{}, fmt.Errorf("the engine does not say when %s was started: %w", n, err)
@@ -100,9 +101,9 @@ func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	return began, nil
 }
 
-// Kill ends Kafka's process at once (SIGKILL). Its address stays and refuses
-// connections; what the process had written is in the page cache and stays too.
-// A frozen process dies all the same.
+// Kill sends SIGKILL to the Kafka process, even if it is paused, and returns the time of the
+// signal. The node's address remains and refuses connections. Data that the process had written
+// survives in the page cache.
 func (n *Node) Kill(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -114,23 +115,23 @@ func (n *Node) Kill(ctx context.Context) (time.Time, error) {
 	return at, nil
 }
 
-// Terminate asks Kafka's process to end (SIGTERM), which makes a broker shut down
-// in a controlled way, and says when it was asked.
+// Terminate sends SIGTERM to the Kafka process, which starts a broker's controlled shutdown, and
+// returns the time of the signal.
 func (n *Node) Terminate(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.signal(ctx, syscall.SIGTERM)
 }
 
-// Exited waits until Kafka's process has ended, and says when it did.
-func (n *Node) Exited(ctx context.Context) (time.Time, error) {
-	wait := n.docker().ContainerWait(ctx, n.kafka.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
+// WaitForExit waits until the Kafka process has exited and returns the exit time.
+func (n *Node) WaitForExit(ctx context.Context) (time.Time, error) {
+	wait := n.dockerClient().ContainerWait(ctx, n.kafka.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
 	select {
 	case err := <-wait.Error:
 		return time.Time{}, fmt.Errorf("no word of the end of %s: %w", n, engine.Explain(err))
 	case <-wait.Result:
 	}
-	state, err := n.state(ctx)
+	state, err := n.containerState(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -141,30 +142,28 @@ func (n *Node) Exited(ctx context.Context) (time.Time, error) {
 	return ended, nil
 }
 
-// Pause freezes all threads of Kafka's process, as a long pause of the garbage
-// collector or of the hypervisor does: connections stay, nothing answers. It is a
-// SIGSTOP, which is exact to a fraction of a millisecond; the engine's own pause
-// takes tens of them.
+// Pause stops all threads of the Kafka process, like a long garbage collection or hypervisor pause:
+// connections stay open but get no responses. It uses SIGSTOP, which takes effect within a fraction
+// of a millisecond, whereas the container engine's pause takes tens of milliseconds.
 func (n *Node) Pause(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.signal(ctx, syscall.SIGSTOP)
 }
 
-// Resume lets a frozen process go on.
+// Resume sends SIGCONT to a paused Kafka process.
 func (n *Node) Resume(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.signal(ctx, syscall.SIGCONT)
 }
 
-// LoseData destroys everything in the node's data directory. The process must
-// have ended. When it starts again it begins with an empty disk, as after the
-// loss of one.
-func (n *Node) LoseData(ctx context.Context) error {
+// WipeData deletes the node's data directory, so that it restarts with an empty disk as after a
+// disk failure. The Kafka process must not be running.
+func (n *Node) WipeData(ctx context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	state, err := n.state(ctx)
+	state, err := n.containerState(ctx)
 	if err != nil {
 		return err
 	}
@@ -177,7 +176,7 @@ func (n *Node) LoseData(ctx context.Context) error {
 	return nil
 }
 
-// signal sends a signal to Kafka's process.
+// signal sends a signal to the Kafka process and returns when it was sent.
 func (n *Node) signal(ctx context.Context, s syscall.Signal) (time.Time, error) {
 	at, err := n.cluster.signal(ctx, n.process, n.kafka.GetContainerID(), s)
 	switch {
@@ -189,9 +188,9 @@ func (n *Node) signal(ctx context.Context, s syscall.Signal) (time.Time, error) 
 	return at, nil
 }
 
-// signal sends a signal to a container's process: directly where that is possible,
-// which takes microseconds, else by the engine, which takes tens of milliseconds.
-// The instant is just before it is sent, or when the engine said that it was.
+// signal sends a signal to a container's process. It does so directly if process is not nil, which
+// takes microseconds, and otherwise through the container engine, which takes tens of milliseconds.
+// The returned time is just before a direct signal, or when the engine confirmed the signal.
 func (c *Cluster) signal(ctx context.Context, process *os.Process, container string, s syscall.Signal) (time.Time, error) {
 	if process != nil {
 		at := time.Now()
@@ -203,16 +202,16 @@ func (c *Cluster) signal(ctx context.Context, process *os.Process, container str
 			return time.Time{}, errProcessGone
 		}
 	}
-	asked, cancel := lasting(ctx)
+	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	if _, err := c.engine.Client().ContainerKill(asked, container, client.ContainerKillOptions{Signal: strconv.Itoa(int(s))}); err != nil {
+	if _, err := c.engine.Client().ContainerKill(engineCtx, container, client.ContainerKillOptions{Signal: strconv.Itoa(int(s))}); err != nil {
 		return time.Time{}, engine.Explain(err)
 	}
 	return time.Now(), nil
 }
 
-// state asks the engine how Kafka's container is.
-func (n *Node) state(ctx context.Context) (*container.State, error) {
+// containerState returns the state of the Kafka container.
+func (n *Node) containerState(ctx context.Context) (*container.State, error) {
 	state, err := n.kafka.State(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("the engine does not say how %s is: %w", n, engine.Explain(err))
@@ -220,39 +219,40 @@ func (n *Node) state(ctx context.Context) (*container.State, error) {
 	return state, nil
 }
 
-// exec runs a command in the sidecar and returns what it wrote to its standard output.
-// A command that fails is an error with what it wrote to its standard error.
+// exec runs a command in the sidecar and returns its standard output. If the command fails, the
+// error includes its standard error.
 func (n *Node) exec(ctx context.Context, command ...string) ([]byte, error) {
-	code, both, err := n.pod.Exec(ctx, command)
+	code, multiplexed, err := n.pod.Exec(ctx, command)
 	if err != nil {
 		return nil, engine.Explain(err)
 	}
-	var out, words bytes.Buffer
-	if _, err := stdcopy.StdCopy(&out, &words, both); err != nil {
+	var out, stderr bytes.Buffer
+	if _, err := stdcopy.StdCopy(&out, &stderr, multiplexed); err != nil {
 		return nil, err
 	}
 	if code != 0 {
-		return nil, fmt.Errorf("%s failed with exit code %d: %s", command[0], code, strings.TrimSpace(words.String()))
+		return nil, fmt.Errorf("%s failed with exit code %d: %s", command[0], code, strings.TrimSpace(stderr.String()))
 	}
 	return out.Bytes(), nil
 }
 
-// docker is the engine's client, for what testcontainers has no word for.
-func (n *Node) docker() client.APIClient { return n.cluster.engine.Client() }
+// dockerClient returns the container engine's API client, for operations that testcontainers does
+// not offer.
+func (n *Node) dockerClient() client.APIClient { return n.cluster.engine.Client() }
 
-// processOf is the process with that id if it is one of this machine's, in that
-// container, and may be signalled; else nil. The engine may run elsewhere (a
-// virtual machine, another host) and this process may not be root.
-func processOf(pid int, container string) (*os.Process, int) {
+// findLocalProcess returns the process with the given PID, and the PID, if it runs on this machine
+// in the given container and can be signaled. Otherwise it returns nil and 0, for example when the
+// engine runs in a virtual machine or on another host, or when this process is not root.
+func findLocalProcess(pid int, container string) (*os.Process, int) {
 	if pid <= 0 {
 		return nil, 0
 	}
-	process, err := os.FindProcess(pid) // holds on to this very process where the system can (pidfd)
+	process, err := os.FindProcess(pid) // uses a pidfd where available, which is safe against PID reuse
 	if err != nil {
 		return nil, 0
 	}
-	groups, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
-	if err != nil || !strings.Contains(string(groups), container) || process.Signal(syscall.Signal(0)) != nil {
+	cgroups, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
+	if err != nil || !strings.Contains(string(cgroups), container) || process.Signal(syscall.Signal(0)) != nil {
 		_ = process.Release()
 		return nil, 0
 	}

@@ -7,55 +7,57 @@ import (
 	"strings"
 )
 
-// An owner is the process that started a cluster, written into the labels of all
-// that belongs to it: so a leftover can be told from what is in use.
+// An owner identifies the process that started a cluster. It is stored in a label on all of the
+// cluster's resources, so that orphaned resources can be distinguished from those in use.
 type owner struct {
-	host  string // of the process; another host's processes cannot be looked at from here
-	boot  string // of the host
-	pid   string
-	start string // when the process began, as the kernel counts it: process ids come again
+	host      string // host name; processes on other hosts cannot be checked
+	bootID    string // changes whenever the host reboots
+	pid       string
+	startTime string // process start time in clock ticks; guards against PID reuse
 }
 
-// self is this process.
-func self() (owner, error) {
+// currentOwner returns the identity of the current process.
+func currentOwner() (owner, error) {
 	host, err := os.Hostname()
 	if err != nil {
 		return owner{}, fmt.Errorf("this machine's name cannot be had: %w", err)
 	}
 	pid := fmt.Sprint(os.Getpid())
-	return owner{host: host, boot: bootID(), pid: pid, start: startOf(pid)}, nil
+	return owner{host: host, bootID: readBootID(), pid: pid, startTime: processStartTime(pid)}, nil
 }
 
-// String is the label's text.
-func (o owner) String() string { return strings.Join([]string{o.host, o.boot, o.pid, o.start}, " ") }
+// String returns the owner in the form that is stored in the label.
+func (o owner) String() string {
+	return strings.Join([]string{o.host, o.bootID, o.pid, o.startTime}, " ")
+}
 
-// parseOwner reads a label's text.
+// parseOwner parses an owner label written by owner.String.
 func parseOwner(text string) (owner, bool) {
 	parts := strings.Split(text, " ")
 	if len(parts) != 4 {
 		return owner{}, false
 	}
-	return owner{host: parts[0], boot: parts[1], pid: parts[2], start: parts[3]}, true
+	return owner{host: parts[0], bootID: parts[1], pid: parts[2], startTime: parts[3]}, true
 }
 
-// gone reports whether the process is known to have ended.
-func (o owner) gone() bool {
-	me, err := self()
-	if err != nil || me.host != o.host {
+// hasExited reports whether the owning process is known to have exited.
+func (o owner) hasExited() bool {
+	current, err := currentOwner()
+	if err != nil || current.host != o.host {
 		return false
 	}
-	if me.boot != o.boot {
+	if current.bootID != o.bootID {
 		return true
 	}
-	if me.boot == "" { // a system without /proc: nothing is known
+	if current.bootID == "" { // without /proc, the process cannot be checked
 		return false
 	}
-	return startOf(o.pid) != o.start
+	return processStartTime(o.pid) != o.startTime
 }
 
-// bootID changes with each start of the machine; empty where the system has no
-// /proc.
-func bootID() string {
+// readBootID returns the kernel's boot ID, which changes on every boot. It returns "" on systems
+// without /proc.
+func readBootID() string {
 	text, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
 		return ""
@@ -63,10 +65,10 @@ func bootID() string {
 	return string(bytes.TrimSpace(text))
 }
 
-// startOf is when a process began, in clock ticks since the boot: the 22nd field
-// of /proc/PID/stat (proc(5)), counted after the name, which may hold blanks. It
-// is empty for a process that is not there or has ended and was not waited for.
-func startOf(pid string) string {
+// processStartTime returns a process's start time in clock ticks since boot. This is field 22 of
+// /proc/PID/stat (proc(5)); fields are counted from the end of the command name, which may contain
+// spaces. It returns "" if the process does not exist or is a zombie.
+func processStartTime(pid string) string {
 	text, err := os.ReadFile("/proc/" + pid + "/stat")
 	if err != nil {
 		return ""

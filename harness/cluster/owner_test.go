@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-func TestOwnerIsGoneOnlyWhenItIs(t *testing.T) {
+func TestOwnerHasExitedOnlyForDeadProcesses(t *testing.T) {
 	t.Parallel()
-	me, err := self()
+	current, err := currentOwner()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if me.boot == "" {
+	if current.bootID == "" {
 		t.Skip("this system has no /proc to tell processes apart")
 	}
-	if me.gone() {
+	if current.hasExited() {
 		t.Error("this process is gone, it says of itself")
 	}
 	child := exec.CommandContext(t.Context(), "sleep", "60")
@@ -25,57 +25,57 @@ func TestOwnerIsGoneOnlyWhenItIs(t *testing.T) {
 		t.Fatal(err)
 	}
 	pid := strconv.Itoa(child.Process.Pid)
-	other := owner{host: me.host, boot: me.boot, pid: pid, start: startOf(pid)}
-	if other.gone() {
+	other := owner{host: current.host, bootID: current.bootID, pid: pid, startTime: processStartTime(pid)}
+	if other.hasExited() {
 		t.Error("a running process is gone")
 	}
-	elsewhere := owner{host: me.host + "-other", boot: "x", pid: "1", start: "1"}
-	if elsewhere.gone() {
+	remote := owner{host: current.host + "-other", bootID: "x", pid: "1", startTime: "1"}
+	if remote.hasExited() {
 		t.Error("another host's process is gone, though nothing is known of it")
 	}
 	if err := child.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(10 * time.Second); !other.gone(); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(10 * time.Second); !other.hasExited(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("a killed process that nobody waited for is not gone")
 		}
 	}
-	_ = child.Wait() // it was killed
-	if !other.gone() {
+	_ = child.Wait() // Wait fails because the child was killed
+	if !other.hasExited() {
 		t.Error("a process that has ended is not gone")
 	}
-	again := me
-	again.start = "0"
-	if !again.gone() {
+	reusedPID := current
+	reusedPID.startTime = "0"
+	if !reusedPID.hasExited() {
 		t.Error("a process whose id another has by now is not gone")
 	}
-	earlier := me
-	earlier.boot = "another"
-	if !earlier.gone() {
+	previousBoot := current
+	previousBoot.bootID = "another"
+	if !previousBoot.hasExited() {
 		t.Error("a process from before the machine's last start is not gone")
 	}
-	read, ok := parseOwner(me.String())
-	if !ok || read != me {
-		t.Errorf("%+v is read back as %+v", me, read)
+	read, ok := parseOwner(current.String())
+	if !ok || read != current {
+		t.Errorf("%+v is read back as %+v", current, read)
 	}
 }
 
-func TestExclusiveKeepsOthersWaiting(t *testing.T) {
+func TestMachineLockBlocksSecondCaller(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
-	release, err := Exclusive(t.Context())
+	release, err := AcquireMachineLock(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	impatient, cancel := context.WithTimeout(t.Context(), 150*time.Millisecond)
+	shortCtx, cancel := context.WithTimeout(t.Context(), 150*time.Millisecond)
 	defer cancel()
-	if _, err := Exclusive(impatient); err == nil {
+	if _, err := AcquireMachineLock(shortCtx); err == nil {
 		t.Fatal("two have the lock at the same time")
 	}
 	release()
-	again, err := Exclusive(t.Context())
+	releaseAgain, err := AcquireMachineLock(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	again()
+	releaseAgain()
 }

@@ -18,73 +18,73 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 )
 
-// Labels of everything that belongs to a cluster.
+// Label keys on the resources of a cluster.
 const (
-	runLabel   = "kafkasim.run"   // the cluster's own random name
-	ownerLabel = "kafkasim.owner" // the process that started it
-	nodeLabel  = "kafkasim.node"  // the node's id
+	runLabel   = "kafkasim.run"   // the cluster's random run ID
+	ownerLabel = "kafkasim.owner" // the process that started the cluster
+	nodeLabel  = "kafkasim.node"  // the Kafka node ID
 )
 
-// lasting is a context for making and removing things: what was asked of the
-// engine is done whether or not the caller still waits, so its answer, with the
-// name of what was made, must not be lost to a cancellation.
-func lasting(ctx context.Context) (context.Context, context.CancelFunc) {
+// detachedContext returns a context for creating and removing resources that ignores the
+// cancellation of ctx and times out after a minute. The engine completes a request even if the
+// caller stops waiting, so the response that names the new resource must not be lost.
+func detachedContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 }
 
-// labels are those of a thing of this cluster.
+// labels returns the labels for a resource of this cluster.
 func (c *Cluster) labels() map[string]string {
-	return map[string]string{runLabel: c.run, ownerLabel: c.owner.String()}
+	return map[string]string{runLabel: c.runID, ownerLabel: c.owner.String()}
 }
 
-// makeNetworks makes the two networks. The one for brokers and controllers has no
-// way out, so that published ports can only lead through the other.
-func (c *Cluster) makeNetworks(ctx context.Context) (err error) {
-	if c.nets[0], c.layout.clients, err = c.makeNetwork(ctx); err != nil {
+// createNetworks creates the client network and the internal network. The internal network has no
+// external connectivity, so published ports always go through the client network.
+func (c *Cluster) createNetworks(ctx context.Context) (err error) {
+	if c.networks[0], c.layout.clientSubnet, err = c.createNetwork(ctx); err != nil {
 		return fmt.Errorf("the network for clients cannot be made: %w", err)
 	}
-	if c.nets[1], c.layout.inside, err = c.makeNetwork(ctx, network.WithInternal()); err != nil {
+	if c.networks[1], c.layout.internalSubnet, err = c.createNetwork(ctx, network.WithInternal()); err != nil {
 		return fmt.Errorf("the network for brokers and controllers cannot be made: %w", err)
 	}
 	return nil
 }
 
-// makeNetwork tries subnets of 10.213.0.0/16 until one overlaps with no other
-// network, beginning at random so that two clusters seldom want the same.
-func (c *Cluster) makeNetwork(ctx context.Context, options ...network.NetworkCustomizer) (*testcontainers.DockerNetwork, netip.Prefix, error) {
+// createNetwork creates a network on the first /24 subnet of 10.213.0.0/16 that does not overlap an
+// existing network. It starts at a random subnet, so that concurrent clusters rarely collide.
+func (c *Cluster) createNetwork(ctx context.Context, options ...network.NetworkCustomizer) (*testcontainers.DockerNetwork, netip.Prefix, error) {
 	const tries = 20
 	first := randomBytes(1)[0]
-	var last error
+	var lastErr error
 	for i := range tries {
 		if ctx.Err() != nil {
 			return nil, netip.Prefix{}, ctx.Err()
 		}
 		subnet := netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 213, first + byte(i), 0}), 24)
-		addresses := &dockernet.IPAM{Config: []dockernet.IPAMConfig{{Subnet: subnet, Gateway: gateway(subnet)}}}
-		asked, cancel := lasting(ctx)
-		made, err := network.New(asked, append(options, network.WithLabels(c.labels()), network.WithIPAM(addresses))...)
+		addresses := &dockernet.IPAM{Config: []dockernet.IPAMConfig{{Subnet: subnet, Gateway: gatewayAddress(subnet)}}}
+		engineCtx, cancel := detachedContext(ctx)
+		created, err := network.New(engineCtx, append(options, network.WithLabels(c.labels()), network.WithIPAM(addresses))...)
 		cancel()
 		if err == nil {
-			return made, subnet, nil
+			return created, subnet, nil
 		}
-		if last = err; !engine.SubnetTaken(err) {
+		if lastErr = err; !engine.IsSubnetConflict(err) {
 			break
 		}
 	}
-	return nil, netip.Prefix{}, engine.Explain(last)
+	return nil, netip.Prefix{}, engine.Explain(lastErr)
 }
 
-// makePod starts a node's sidecar, and joins it to the second network then: in this
-// order the interfaces are eth0 for clients and eth1 for the inside.
-func (n *Node) makePod(ctx context.Context) error {
+// createPod starts a node's sidecar on the client network and then connects it to the internal
+// network. This order makes eth0 the client interface and eth1 the internal one.
+func (n *Node) createPod(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	ctx, cancel := lasting(ctx)
+	ctx, cancel := detachedContext(ctx)
 	defer cancel()
 	var err error
-	if n.pod, err = n.cluster.engine.RunContainer(ctx, n.sidecar()); err == nil {
-		err = n.seePod(ctx)
+	if n.pod, err = n.cluster.engine.RunContainer(ctx, n.sidecarRequest()); err == nil {
+		err = n.inspectPod(ctx)
 	}
 	if err != nil {
 		return fmt.Errorf("the pod of %s cannot be made: %w", n, engine.Explain(err))
@@ -92,14 +92,14 @@ func (n *Node) makePod(ctx context.Context) error {
 	return nil
 }
 
-// sidecar is the container that holds a node's addresses and, of a broker, the ports that
-// are published on the loopback.
-func (n *Node) sidecar() testcontainers.ContainerRequest {
+// sidecarRequest returns the request for the container that holds a node's IP addresses and, for a
+// broker, the ports published on the host's loopback interface.
+func (n *Node) sidecarRequest() testcontainers.ContainerRequest {
 	c := n.cluster
-	request := n.container(n.member.name()+"-pod", c.options.Image.Sidecar, "sleep", "2147483647")
+	request := n.baseContainerRequest(n.config.name()+"-pod", c.options.Image.SidecarImage, "sleep", "2147483647")
 	ports := make(dockernet.PortMap)
-	if n.member.broker {
-		for _, port := range c.published() {
+	if n.config.isBroker {
+		for _, port := range c.publishedPorts() {
 			request.ExposedPorts = append(request.ExposedPorts, port.String())
 			ports[port] = []dockernet.PortBinding{{HostIP: netip.AddrFrom4([4]byte{127, 0, 0, 1})}}
 		}
@@ -107,20 +107,20 @@ func (n *Node) sidecar() testcontainers.ContainerRequest {
 	var host *container.HostConfig
 	request.HostConfigModifier = func(h *container.HostConfig) {
 		host = h
-		h.CapAdd, h.LogConfig = []string{"NET_ADMIN"}, readable()
-		h.NetworkMode = container.NetworkMode(c.nets[0].ID)
+		h.CapAdd, h.LogConfig = []string{"NET_ADMIN"}, readableLogConfig()
+		h.NetworkMode = container.NetworkMode(c.networks[0].ID)
 	}
 	request.EndpointSettingsModifier = func(all map[string]*dockernet.EndpointSettings) {
-		all[c.nets[0].ID] = endpoint(c.layout.clients, n)
+		all[c.networks[0].ID] = endpointSettings(c.layout.clientSubnet, n)
 	}
 	request.LifecycleHooks = []testcontainers.ContainerLifecycleHooks{{
 		PreCreates: []testcontainers.ContainerRequestHook{func(context.Context, testcontainers.ContainerRequest) error {
-			host.PortBindings = ports // for testcontainers publishes to everybody, and where no port is named all that the image exposes
+			host.PortBindings = ports // testcontainers would bind to all interfaces and, if no port is named, publish all that the image exposes
 			return nil
 		}},
-		PostStarts: []testcontainers.ContainerHook{func(ctx context.Context, made testcontainers.Container) error {
-			_, err := n.docker().NetworkConnect(ctx, c.nets[1].ID, client.NetworkConnectOptions{
-				Container: made.GetContainerID(), EndpointConfig: endpoint(c.layout.inside, n),
+		PostStarts: []testcontainers.ContainerHook{func(ctx context.Context, created testcontainers.Container) error {
+			_, err := n.dockerClient().NetworkConnect(ctx, c.networks[1].ID, client.NetworkConnectOptions{
+				Container: created.GetContainerID(), EndpointConfig: endpointSettings(c.layout.internalSubnet, n),
 			})
 			return err
 		}},
@@ -128,89 +128,89 @@ func (n *Node) sidecar() testcontainers.ContainerRequest {
 	return request
 }
 
-// published are the ports of a broker that clients on this machine reach.
-func (c *Cluster) published() []dockernet.Port {
+// publishedPorts returns the container ports of a broker that are published to clients on the host.
+func (c *Cluster) publishedPorts() []dockernet.Port {
 	ports := []dockernet.Port{dockernet.MustParsePort(strconv.Itoa(clientPort) + "/tcp")}
-	if c.layout.secured != "" {
+	if c.layout.securityProtocol != "" {
 		ports = append(ports, dockernet.MustParsePort(strconv.Itoa(securedPort)+"/tcp"))
 	}
 	return ports
 }
 
-// endpoint is a node's place in a network.
-func endpoint(in netip.Prefix, n *Node) *dockernet.EndpointSettings {
-	return &dockernet.EndpointSettings{IPAMConfig: &dockernet.EndpointIPAMConfig{IPv4Address: address(in, n.member.id)}}
+// endpointSettings returns the settings that give a node its fixed address in a subnet.
+func endpointSettings(subnet netip.Prefix, n *Node) *dockernet.EndpointSettings {
+	return &dockernet.EndpointSettings{IPAMConfig: &dockernet.EndpointIPAMConfig{IPv4Address: nodeAddress(subnet, n.config.id)}}
 }
 
-// seePod notes which ports the engine has published, and the sidecar's process.
-func (n *Node) seePod(ctx context.Context) error {
+// inspectPod records the host ports that the engine has published and the PID of the sidecar.
+func (n *Node) inspectPod(ctx context.Context) error {
 	pod, err := n.pod.Inspect(ctx)
 	if err != nil {
 		return err
 	}
-	if n.member.broker {
-		seen := []*int{&n.member.port, &n.member.secured}
-		for i, inside := range n.cluster.published() {
-			port, err := n.pod.MappedPort(ctx, inside.String())
+	if n.config.isBroker {
+		hostPorts := []*int{&n.config.hostPort, &n.config.securedHostPort}
+		for i, containerPort := range n.cluster.publishedPorts() {
+			port, err := n.pod.MappedPort(ctx, containerPort.String())
 			if err != nil {
 				return err
 			}
-			*seen[i] = int(port.Num())
+			*hostPorts[i] = int(port.Num())
 		}
 	}
-	if process, pid := processOf(pod.State.Pid, pod.ID); process != nil {
+	if process, pid := findLocalProcess(pod.State.Pid, pod.ID); process != nil {
 		n.podPID = pid
 		_ = process.Release()
 	}
 	return nil
 }
 
-// makeKafka makes the container that Kafka runs in, and starts it.
-func (n *Node) makeKafka(ctx context.Context) error {
+// createKafkaContainer creates and starts the container that runs Kafka.
+func (n *Node) createKafkaContainer(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	asked, cancel := lasting(ctx)
+	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
 	var err error
-	if n.kafka, err = n.cluster.engine.CreateContainer(asked, n.server()); err != nil {
+	if n.kafka, err = n.cluster.engine.CreateContainer(engineCtx, n.kafkaRequest()); err != nil {
 		return fmt.Errorf("the container of %s cannot be made: %w", n, engine.Explain(err))
 	}
 	_, err = n.Start(ctx)
 	return err
 }
 
-// server is the container that Kafka runs in.
-func (n *Node) server() testcontainers.ContainerRequest {
+// kafkaRequest returns the request for the container that runs Kafka.
+func (n *Node) kafkaRequest() testcontainers.ContainerRequest {
 	c := n.cluster
 	elr := "0"
 	if c.layout.spec.ELR {
 		elr = "1"
 	}
-	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.id, release(c.layout.spec.Version), elr}, c.java(n.member.broker)...)
-	request := n.container(n.member.name(), c.options.Image.Name, command...)
+	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.clusterID, releaseVersion(c.layout.spec.Version), elr}, c.jvmOptions(n.config.isBroker)...)
+	request := n.baseContainerRequest(n.config.name(), c.options.Image.Name, command...)
 	request.HostConfigModifier = func(h *container.HostConfig) {
-		h.NetworkMode, h.LogConfig = container.NetworkMode("container:"+n.pod.GetContainerID()), readable()
+		h.NetworkMode, h.LogConfig = container.NetworkMode("container:"+n.pod.GetContainerID()), readableLogConfig()
 	}
-	// As files of testcontainers' each would cost a process of the engine, just when all nodes start.
-	request.Env = map[string]string{"SERVER_PROPERTIES": c.layout.properties(n.member), "LOG_PROPERTIES": logSettings}
+	// The configuration is passed in environment variables. Copying files with testcontainers would
+	// start an engine process for each file, just when all nodes are starting.
+	request.Env = map[string]string{"SERVER_PROPERTIES": c.layout.serverProperties(n.config), "LOG_PROPERTIES": log4jProperties}
 	return request
 }
 
-// container is what both containers of a pod have: the node's volume, which the
-// engine makes for the first of them, and an end without delay.
+// baseContainerRequest returns the settings that both containers of a pod share: the node's volume,
+// which the engine creates with the first container, and SIGKILL as the stop signal.
 //
-// The volume is in memory, and stays as long as the pod does. On the one disk of a
-// machine all brokers, controllers and clients would wait for each other's fsyncs,
-// which brokers on machines of their own do not: a record is acknowledged from the
-// page cache.
-func (n *Node) container(name, image string, command ...string) testcontainers.ContainerRequest {
-	volume := testcontainers.DockerVolumeMountSource{Name: n.cluster.name(n.member.name()), VolumeOptions: &mount.VolumeOptions{
+// The volume is in memory and lasts as long as the pod. On a single disk, all brokers, controllers
+// and clients would wait for each other's fsyncs. Brokers on separate machines do not, because they
+// acknowledge records from the page cache.
+func (n *Node) baseContainerRequest(name, image string, command ...string) testcontainers.ContainerRequest {
+	volume := testcontainers.DockerVolumeMountSource{Name: n.cluster.resourceName(n.config.name()), VolumeOptions: &mount.VolumeOptions{
 		NoCopy: true, Labels: n.labels(),
 		DriverConfig: &mount.Driver{Name: "local", Options: map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "mode=1777"}},
 	}}
 	return testcontainers.ContainerRequest{
-		Name: n.cluster.name(name), Image: image, Labels: n.labels(), Entrypoint: command,
+		Name: n.cluster.resourceName(name), Image: image, Labels: n.labels(), Entrypoint: command,
 		Mounts: testcontainers.Mounts(testcontainers.ContainerMount{Source: volume, Target: stateDirectory}),
 		ConfigModifier: func(c *container.Config) {
 			c.User, c.StopSignal, c.Healthcheck = "0:0", "SIGKILL", &container.HealthConfig{Test: []string{"NONE"}}
@@ -218,22 +218,23 @@ func (n *Node) container(name, image string, command ...string) testcontainers.C
 	}
 }
 
-// readable is a log that can be read back whatever the engine's default is.
-func readable() container.LogConfig { return container.LogConfig{Type: "json-file"} }
+// readableLogConfig returns a log configuration whose output can be read back, regardless of the
+// engine's default log driver.
+func readableLogConfig() container.LogConfig { return container.LogConfig{Type: "json-file"} }
 
-// labels are those of a node's containers.
+// labels returns the labels for a node's containers and volume.
 func (n *Node) labels() map[string]string {
 	labels := n.cluster.labels()
-	labels[nodeLabel] = strconv.Itoa(n.member.id)
+	labels[nodeLabel] = strconv.Itoa(n.config.id)
 	return labels
 }
 
-// acceptsWithoutListener finds out who publishes the ports, before any broker
-// listens: only a proxy accepts then.
-func (c *Cluster) acceptsWithoutListener(ctx context.Context) bool {
+// detectPortProxy reports whether a user-space proxy publishes the ports. It must be called before
+// any broker is listening, when only a proxy would accept a connection.
+func (c *Cluster) detectPortProxy(ctx context.Context) bool {
 	dialer := net.Dialer{Timeout: time.Second}
 	for _, n := range c.nodes {
-		if !n.member.broker {
+		if !n.config.isBroker {
 			continue
 		}
 		conn, err := dialer.DialContext(ctx, "tcp4", n.Address())

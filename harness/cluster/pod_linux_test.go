@@ -7,12 +7,13 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// pods are the first nodes of a cluster without Kafka.
-func pods(t *testing.T, count int) *Cluster {
+// startPods returns a cluster in which the sidecars of the first count nodes are running, without
+// Kafka.
+func startPods(t *testing.T, count int) *Cluster {
 	t.Helper()
-	c := networked(t, realKafka(t), me(t))
+	c := newClusterWithNetworks(t, realKafkaOptions(t), mustCurrentOwner(t))
 	c.nodes = c.nodes[:count]
-	if err := each(c.nodes, func(n *Node) error { return n.makePod(t.Context()) }); err != nil {
+	if err := forEachNode(c.nodes, func(n *Node) error { return n.createPod(t.Context()) }); err != nil {
 		t.Fatal(err)
 	}
 	if c.nodes[0].podPID == 0 {
@@ -21,29 +22,29 @@ func pods(t *testing.T, count int) *Cluster {
 	return c
 }
 
-// TestRealPortsAreTheBrokers starts nodes from an image that exposes a port itself, as
-// Kafka's official one does.
-func TestRealPortsAreTheBrokers(t *testing.T) {
-	c := pods(t, 1)
+// TestRealOnlyBrokerPortsArePublished starts nodes from an image that exposes a port of its own, as
+// the official Kafka image does, and checks that this port is not published.
+func TestRealOnlyBrokerPortsArePublished(t *testing.T) {
+	c := startPods(t, 1)
 	docker := c.engine.Client()
 	exposing, err := docker.ContainerCommit(t.Context(), c.nodes[0].pod.GetContainerID(), client.ContainerCommitOptions{Changes: []string{"EXPOSE 7777"}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.options.Image.Sidecar = exposing.ID
-	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1]", 3: "[]"} { // a broker and a controller
-		n := &Node{cluster: c, member: &c.layout.members[i]}
+	c.options.Image.SidecarImage = exposing.ID
+	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1]", 3: "[]"} { // the indexes of a broker and of a dedicated controller
+		n := &Node{cluster: c, config: &c.layout.nodes[i]}
 		c.nodes = append(c.nodes, n)
-		if err := n.makePod(t.Context()); err != nil {
+		if err := n.createPod(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		made, err := n.pod.Inspect(t.Context())
+		inspected, err := n.pod.Inspect(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
 		published := []string{}
-		for port, places := range made.NetworkSettings.Ports {
-			for _, p := range places {
+		for port, bindings := range inspected.NetworkSettings.Ports {
+			for _, p := range bindings {
 				published = append(published, port.String(), p.HostIP.String())
 			}
 		}

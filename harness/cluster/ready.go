@@ -14,74 +14,76 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// lookAgain is the pause between two looks at a cluster that is not ready.
-const lookAgain = 100 * time.Millisecond
+// pollInterval is the time between two checks while waiting for a cluster to become ready or to be
+// removed.
+const pollInterval = 100 * time.Millisecond
 
-// AwaitReady waits until all controllers have caught up with the metadata log,
-// and every broker answers its clients and knows all brokers as registered and
-// unfenced. It fails after patience, and at once when a process has ended.
-func (c *Cluster) AwaitReady(ctx context.Context, patience time.Duration) error {
-	limited, cancel := context.WithTimeout(ctx, patience)
+// AwaitReady waits until all controllers have caught up with the metadata log, and every broker
+// responds to clients and sees all brokers as registered and unfenced. It fails after timeout, or
+// immediately if a Kafka process exits.
+func (c *Cluster) AwaitReady(ctx context.Context, timeout time.Duration) error {
+	timeoutCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	watch, stop := context.WithCancelCause(limited)
+	watchCtx, stop := context.WithCancelCause(timeoutCtx)
 	defer stop(nil)
-	var wait bug.WaitGroup
+	var wg bug.WaitGroup
 	for _, n := range c.nodes {
-		wait.Go(func() {
-			if err := n.watch(watch); err != nil {
+		wg.Go(func() {
+			if err := n.watchForExit(watchCtx); err != nil {
 				stop(err)
 			}
 		})
 	}
-	err := each(c.nodes, func(n *Node) error { return n.answers(watch) })
-	died := context.Cause(watch)
+	err := forEachNode(c.nodes, func(n *Node) error { return n.awaitReady(watchCtx) })
+	exitErr := context.Cause(watchCtx)
 	stop(nil)
-	wait.Wait()
+	wg.Wait()
 	switch {
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case limited.Err() != nil:
-		return fmt.Errorf("the cluster was not ready within %v: %w", patience, err)
+	case timeoutCtx.Err() != nil:
+		return fmt.Errorf("the cluster was not ready within %v: %w", timeout, err)
 	}
-	return died
+	return exitErr
 }
 
-// watch waits for the end of ctx, or for the end of Kafka's process, which is an
-// error that shows its last lines.
-func (n *Node) watch(ctx context.Context) error {
-	if _, err := n.Exited(ctx); err != nil {
+// watchForExit waits until ctx is done or the Kafka process exits. If the process exits, it returns
+// an error with the last lines of its log.
+func (n *Node) watchForExit(ctx context.Context) error {
+	if _, err := n.WaitForExit(ctx); err != nil {
 		return nil //nolint:nilerr // the wait is over because the cluster is ready, or is given up by another
 	}
-	lines, err := n.output(ctx, "15")
+	lines, err := n.containerLogs(ctx, "15")
 	if err != nil {
 		return err
 	}
 	return fmt.Errorf("%s did not start; its last lines are\n%s", n, strings.TrimSpace(string(lines)))
 }
 
-// answers waits until the broker is ready; a dedicated controller is asked for by
-// way of the brokers.
-func (n *Node) answers(ctx context.Context) error {
-	if !n.member.broker {
+// awaitReady polls a broker until it is ready. It returns immediately for a dedicated controller,
+// which is checked through the brokers.
+func (n *Node) awaitReady(ctx context.Context) error {
+	if !n.config.isBroker {
 		return nil
 	}
-	var last error
+	var lastErr error
 	for {
-		if last = n.look(ctx); last == nil {
+		if lastErr = n.checkReady(ctx); lastErr == nil {
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%s: %w", n, last)
-		case <-time.After(lookAgain):
+			return fmt.Errorf("%s: %w", n, lastErr)
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// look asks a broker once what it knows of the others.
-func (n *Node) look(ctx context.Context) error {
+// checkReady queries a broker once and returns an error unless it sees all brokers and a caught-up
+// controller quorum.
+func (n *Node) checkReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	kafka, err := kgo.NewClient(kgo.SeedBrokers(n.Address()), kgo.RequestRetries(0), kgo.DialTimeout(time.Second))
@@ -90,32 +92,32 @@ func (n *Node) look(ctx context.Context) error {
 	}
 	defer kafka.Close()
 	broker := kafka.SeedBrokers()[0]
-	ask := kmsg.NewPtrMetadataRequest()
-	ask.Topics = []kmsg.MetadataRequestTopic{}
-	answer, err := broker.RetriableRequest(ctx, ask)
+	request := kmsg.NewPtrMetadataRequest()
+	request.Topics = []kmsg.MetadataRequestTopic{}
+	response, err := broker.RetriableRequest(ctx, request)
 	if err != nil {
 		return engine.Explain(err)
 	}
-	metadata, ok := answer.(*kmsg.MetadataResponse)
+	metadata, ok := response.(*kmsg.MetadataResponse)
 	if want := len(n.cluster.layout.spec.Brokers); !ok || len(metadata.Brokers) != want {
 		return fmt.Errorf("it knows %d of %d brokers", len(metadata.Brokers), want)
 	}
-	return quorumCaughtUp(ctx, broker)
+	return checkQuorumCaughtUp(ctx, broker)
 }
 
-// quorumCaughtUp asks for the voters of the metadata log: one that never fetched
-// has no end of its log.
-func quorumCaughtUp(ctx context.Context, broker *kgo.Broker) error {
-	ask := kmsg.NewPtrDescribeQuorumRequest()
+// checkQuorumCaughtUp returns an error if a voter of the controller quorum has never fetched the
+// metadata log, which shows as a negative log end offset.
+func checkQuorumCaughtUp(ctx context.Context, broker *kgo.Broker) error {
+	request := kmsg.NewPtrDescribeQuorumRequest()
 	topic := kmsg.NewDescribeQuorumRequestTopic()
 	topic.Topic = "__cluster_metadata"
 	topic.Partitions = append(topic.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
-	ask.Topics = append(ask.Topics, topic)
-	answer, err := broker.RetriableRequest(ctx, ask)
+	request.Topics = append(request.Topics, topic)
+	response, err := broker.RetriableRequest(ctx, request)
 	if err != nil {
 		return err
 	}
-	quorum, ok := answer.(*kmsg.DescribeQuorumResponse)
+	quorum, ok := response.(*kmsg.DescribeQuorumResponse)
 	if !ok || len(quorum.Topics) != 1 || len(quorum.Topics[0].Partitions) != 1 {
 		return errors.New("it does not know the controllers")
 	}

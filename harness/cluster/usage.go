@@ -20,76 +20,77 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// Usage is what a node has used since the cluster started, over all lives of its
-// process. What a process used between the last look and its end is missing.
+// Usage holds a node's cumulative resource usage since the cluster started, across all incarnations
+// of its process. CPU time used between the last sample and a process's exit is not included.
 type Usage struct {
 	At time.Time
-	// CPU is the time of all threads of Kafka's process, Java's own included.
+	// CPU is the CPU time of all threads of the Kafka process, including the JVM's own threads.
 	CPU time.Duration
-	// Bytes through the pod's interfaces, with the headers of all layers and
-	// what was sent again; clients, and brokers and controllers.
+	// The Client fields count bytes on the pod's client interface, and the Internal fields bytes on
+	// its interface to other brokers and controllers. Both include all protocol headers and
+	// retransmissions.
 	ClientIn, ClientOut     int64
 	InternalIn, InternalOut int64
-	// DiskWritten is what the node's volume holds, in pages of 4 KiB: by how much it
-	// grows is what was written, as long as nothing is deleted. Where it cannot be
-	// looked at (the engine is on another machine, or this process is not root) it
-	// is 0.
+	// DiskWritten is the number of bytes on the node's volume, counted in 4 KiB pages. Its growth
+	// equals the bytes written as long as nothing is deleted. It is 0 if the volume cannot be
+	// inspected, because the engine is on another machine or this process is not root.
 	DiskWritten int64
 }
 
-// meter adds up what ends with a process: CPU time.
-type meter struct {
-	cpu, lastCPU time.Duration
+// cpuMeter accumulates a node's CPU time across restarts of its process.
+type cpuMeter struct {
+	previousCPU, currentCPU time.Duration
 }
 
-// ended keeps what the process that is gone was last seen with.
-func (m *meter) ended() {
-	m.cpu, m.lastCPU = m.cpu+m.lastCPU, 0
+// recordRestart adds the last sampled CPU time of the exited process to the total.
+func (m *cpuMeter) recordRestart() {
+	m.previousCPU, m.currentCPU = m.previousCPU+m.currentCPU, 0
 }
 
-// seen adds a look at the process that is there.
-func (m *meter) seen(u *Usage, cpu time.Duration) {
-	m.lastCPU = max(cpu, m.lastCPU)
-	u.CPU = m.cpu + m.lastCPU
+// recordSample records the CPU time of the current process and stores the node's total in u.
+func (m *cpuMeter) recordSample(u *Usage, cpu time.Duration) {
+	m.currentCPU = max(cpu, m.currentCPU)
+	u.CPU = m.previousCPU + m.currentCPU
 }
 
-// Usage looks at the node. Where its processes are this machine's own it reads
-// files of /proc, else it asks the engine, which takes longer.
+// Usage returns the node's current resource usage. It reads /proc if the node's processes are
+// local, and otherwise queries the container engine, which is slower.
 func (n *Node) Usage(ctx context.Context) (Usage, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.podPID == 0 {
-		return n.usageByEngine(ctx)
+		return n.usageFromEngine(ctx)
 	}
 	u := Usage{At: time.Now()}
-	if err := readInterfaces(n.podPID, &u); err != nil {
+	if err := readInterfaceBytes(n.podPID, &u); err != nil {
 		return Usage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
 	}
 	var err error
-	if u.DiskWritten, err = taken(fmt.Sprintf("/proc/%d/root%s", n.podPID, stateDirectory)); err != nil {
+	if u.DiskWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.podPID, stateDirectory)); err != nil {
 		return Usage{}, fmt.Errorf("what the volume of %s holds cannot be read: %w", n, err)
 	}
-	cpu, err := n.readProcess()
+	cpu, err := n.readProcessCPU()
 	if err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, errProcessGone) {
 		return Usage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
 	}
-	n.usage.seen(&u, cpu)
+	n.usage.recordSample(&u, cpu)
 	return u, nil
 }
 
-// errProcessGone is that of a process that has ended.
+// errProcessGone indicates that a process has already exited.
 var errProcessGone = errors.New("the process has ended")
 
-// readInterfaces reads /proc/PID/net/dev: after an interface's name come eight
-// figures of what was received and eight of what was sent, bytes first.
-func readInterfaces(pid int, u *Usage) error {
+// readInterfaceBytes reads the pod's network byte counters from /proc/PID/net/dev. Each interface
+// name is followed by eight receive counters and eight transmit counters, and each group starts
+// with bytes.
+func readInterfaceBytes(pid int, u *Usage) error {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/dev", pid))
 	if err != nil {
 		return err
 	}
 	for line := range strings.Lines(string(text)) {
-		name, figures, _ := strings.Cut(strings.TrimSpace(line), ":")
-		fields := strings.Fields(figures)
+		name, counters, _ := strings.Cut(strings.TrimSpace(line), ":")
+		fields := strings.Fields(counters)
 		const received, sent = 0, 8
 		if len(fields) <= sent {
 			continue
@@ -97,22 +98,22 @@ func readInterfaces(pid int, u *Usage) error {
 		in, errIn := strconv.ParseInt(fields[received], 10, 64)
 		out, errOut := strconv.ParseInt(fields[sent], 10, 64)
 		if err := errors.Join(errIn, errOut); err != nil {
-			continue // the headings
+			continue // skip the header lines
 		}
 		switch name {
 		case clientInterface:
 			u.ClientIn, u.ClientOut = in, out
-		case insideInterface:
+		case internalInterface:
 			u.InternalIn, u.InternalOut = in, out
 		}
 	}
 	return nil
 }
 
-// readProcess reads the CPU time of a process from /proc/PID/stat: fields 14 and
-// 15, in ticks of 10 ms on every Linux that Go runs on.
-func (n *Node) readProcess() (cpu time.Duration, err error) {
-	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil { // its id may be another's by now
+// readProcessCPU returns the CPU time of the Kafka process from fields 14 and 15 of /proc/PID/stat.
+// They count ticks of 10 ms on every Linux that Go supports.
+func (n *Node) readProcessCPU() (cpu time.Duration, err error) {
+	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil { // the PID may have been reused by another process
 		return 0, errProcessGone
 	}
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.pid))
@@ -120,20 +121,20 @@ func (n *Node) readProcess() (cpu time.Duration, err error) {
 		return 0, err
 	}
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	const user, system = 11, 12 // counted after the name
+	const user, system = 11, 12 // field indexes after the command name
 	if len(fields) <= system {
 		return 0, errProcessGone
 	}
-	ticks, errUser := strconv.ParseInt(fields[user], 10, 64)
-	more, errSystem := strconv.ParseInt(fields[system], 10, 64)
-	return time.Duration(ticks+more) * 10 * time.Millisecond, errors.Join(errUser, errSystem)
+	userTicks, errUser := strconv.ParseInt(fields[user], 10, 64)
+	systemTicks, errSystem := strconv.ParseInt(fields[system], 10, 64)
+	return time.Duration(userTicks+systemTicks) * 10 * time.Millisecond, errors.Join(errUser, errSystem)
 }
 
-// engineStats is what is used of the engine's answer about a container.
+// engineStats holds the fields of the engine's container stats response that this package uses.
 type engineStats struct {
 	CPU struct {
 		Usage struct {
-			Total int64 `json:"total_usage"` // ns
+			Total int64 `json:"total_usage"` // in nanoseconds
 		} `json:"cpu_usage"`
 	} `json:"cpu_stats"`
 	Networks map[string]struct {
@@ -142,33 +143,34 @@ type engineStats struct {
 	} `json:"networks"`
 }
 
-// usageByEngine asks the engine about both containers of the pod.
-func (n *Node) usageByEngine(ctx context.Context) (Usage, error) {
+// usageFromEngine queries the container engine for the usage of both containers of the pod.
+func (n *Node) usageFromEngine(ctx context.Context) (Usage, error) {
 	u := Usage{At: time.Now()}
 	var pod, kafka *engineStats
 	var podErr, kafkaErr error
-	var wait bug.WaitGroup // each answer may take half a second
-	wait.Go(func() { pod, podErr = n.stats(ctx, n.pod) })
-	wait.Go(func() { kafka, kafkaErr = n.stats(ctx, n.kafka) })
-	wait.Wait()
+	var wg bug.WaitGroup // query concurrently, as each response can take half a second
+	wg.Go(func() { pod, podErr = n.containerStats(ctx, n.pod) })
+	wg.Go(func() { kafka, kafkaErr = n.containerStats(ctx, n.kafka) })
+	wg.Wait()
 	if err := errors.Join(podErr, kafkaErr); err != nil {
 		return Usage{}, err
 	}
-	clients, inside := pod.Networks[clientInterface], pod.Networks[insideInterface]
+	clients, internal := pod.Networks[clientInterface], pod.Networks[internalInterface]
 	u.ClientIn, u.ClientOut = clients.Received, clients.Sent
-	u.InternalIn, u.InternalOut = inside.Received, inside.Sent
-	n.usage.seen(&u, time.Duration(kafka.CPU.Usage.Total))
+	u.InternalIn, u.InternalOut = internal.Received, internal.Sent
+	n.usage.recordSample(&u, time.Duration(kafka.CPU.Usage.Total))
 	return u, nil
 }
 
-// stats asks the engine about one container; of one that has ended all is 0.
-func (n *Node) stats(ctx context.Context, of testcontainers.Container) (*engineStats, error) {
-	answer, err := n.docker().ContainerStats(ctx, of.GetContainerID(), client.ContainerStatsOptions{})
+// containerStats returns the engine's statistics for one container. All values are 0 if the
+// container has stopped.
+func (n *Node) containerStats(ctx context.Context, target testcontainers.Container) (*engineStats, error) {
+	response, err := n.dockerClient().ContainerStats(ctx, target.GetContainerID(), client.ContainerStatsOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.Explain(err))
 	}
-	text, err := io.ReadAll(answer.Body)
-	if err := errors.Join(err, answer.Body.Close()); err != nil {
+	text, err := io.ReadAll(response.Body)
+	if err := errors.Join(err, response.Body.Close()); err != nil {
 		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.Explain(err))
 	}
 	var stats engineStats

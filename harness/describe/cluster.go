@@ -1,9 +1,8 @@
-// Package describe finds out what a running Kafka cluster is made of and writes it
-// down as a scenario.
+// Package describe inspects a running Kafka cluster and writes it as a scenario.
 //
-// Look asks a cluster, over the network; what it has learnt is a Cluster, a plain
-// value. Cluster.Scenario writes that as a commented scenario file and is pure, so
-// that what is written can be tested without any cluster.
+// Fetch queries a cluster over the network and returns a Cluster, which is a plain value.
+// Cluster.Scenario formats that value as a commented scenario file. It is a pure function, so its
+// output can be tested without a cluster.
 package describe
 
 import (
@@ -12,52 +11,54 @@ import (
 	"github.com/kafkasim/kafkasim/harness/monitor"
 )
 
-// A Cluster is what was found out about a running cluster.
+// A Cluster describes a running Kafka cluster.
 type Cluster struct {
-	Address string    // as it was asked for
-	Seen    time.Time // when
-	ID      string    // cluster id, "" if it has none
+	Address   string    // bootstrap address passed to Fetch
+	FetchedAt time.Time // when the cluster was queried
+	ID        string    // cluster ID; "" if there is none
 
-	// Software is the release that the brokers seem to run, as in "v4.3" or "at least
-	// v4.4", guessed from the requests that they answer; "" if there was no guess.
-	Software string
-	// Metadata is the finalized level of metadata.version, 0 if it was not told.
-	Metadata int16
-	// ELR is the finalized level of eligible.leader.replicas.version: 0 is off, and
-	// Untold if it was not told.
-	ELR int16
+	// SoftwareVersion is the Kafka release that the brokers appear to run, such as "v4.3" or "at
+	// least v4.4". It is guessed from the API versions that they support, and is "" if no guess was
+	// possible.
+	SoftwareVersion string
+	// MetadataVersion is the finalized level of metadata.version, or 0 if the cluster did not
+	// report it.
+	MetadataVersion int16
+	// ELRVersion is the finalized level of eligible.leader.replicas.version. It is 0 if the feature
+	// is off and Unknown if the cluster did not report it.
+	ELRVersion int16
 
-	Brokers []Broker // by id
-	Voters  []int32  // of the controllers' quorum; nil if it was not told
-	Topics  []Topic  // by name
-	Groups  []Group  // by name
+	Brokers []Broker // sorted by ID
+	Voters  []int32  // node IDs of the controller quorum; nil if unknown
+	Topics  []Topic  // sorted by name
+	Groups  []Group  // sorted by name
 
-	Between time.Duration // from the first look at the log ends to the second; 0: there was one only
-	Untold  []string      // what could not be found out, and why, in words
+	SampleInterval time.Duration // time between the two end offset samples; 0 if only one was taken
+	Unavailable    []string      // messages on what could not be fetched, and why
 
-	Past     *monitor.Past // nil if nobody was asked
-	Warnings []string      // signs that Past is incomplete
-	PastFile string        // where Measured stands beside the scenario
+	History     *monitor.History // metrics from Prometheus; nil if it was not queried
+	Warnings    []string         // signs that History is incomplete
+	HistoryFile string           // path of the HistoryCSV file, relative to the scenario
 }
 
-// Untold is a number that the cluster did not tell.
-const Untold = -1
+// Unknown is the value of a number that the cluster did not report.
+const Unknown = -1
 
-// A Broker is one broker, with the settings that are not Kafka's defaults.
+// A Broker describes one broker and its non-default settings.
 type Broker struct {
-	ID       int32
-	Rack     string // "" if it has none
-	Settings []Setting
-	Silent   bool // nobody was told its settings
+	ID              int32
+	Rack            string // "" if the broker has no rack
+	Settings        []Setting
+	SettingsUnknown bool // the broker's settings could not be read
 }
 
-// A Setting is a setting under Kafka's name.
+// A Setting is a Kafka configuration property and its value.
 type Setting struct {
 	Name, Value string
-	Secret      bool // its value is not told
+	Sensitive   bool // the broker withholds the value
 }
 
-// A Topic is one topic, with the settings that it has of its own.
+// A Topic describes one topic and its topic-level config overrides.
 type Topic struct {
 	Name       string
 	Internal   bool
@@ -65,34 +66,35 @@ type Topic struct {
 	Settings   []Setting
 }
 
-// A Partition is one partition of a topic. Offsets and bytes are Untold where the
-// cluster did not tell them.
+// A Partition describes one partition of a topic. Offsets and sizes that the cluster did not report
+// are Unknown.
 type Partition struct {
-	Replicas   []int32 // in assignment order
-	Start, End int64   // of its log
-	Later      int64   // end of its log at the second look; Untold without one
-	Bytes      int64   // size of its leader's log
+	Replicas               []int32 // broker IDs in assignment order
+	StartOffset, EndOffset int64   // log start and end offsets
+	SecondEndOffset        int64   // log end offset in the second sample; Unknown without one
+	SizeBytes              int64   // size of the leader's log
 }
 
-// A Group is a consumer group.
+// A Group describes a consumer group.
 type Group struct {
-	Name     string
-	Next     bool   // it has the consumer protocol (KIP-848)
-	Assignor string // of the classic protocol, as in "range"
-	State    string
-	Members  []Member
-	Topics   []string // that it reads, as its members or its commits say, by name
-	Lag      []Lag    // by topic and partition
+	Name                 string
+	UsesConsumerProtocol bool   // the group uses the consumer protocol (KIP-848)
+	Assignor             string // partition assignor, such as "range"
+	State                string
+	Members              []Member
+	Topics               []string       // topics that the members subscribe to or have commits for, sorted
+	Lag                  []PartitionLag // sorted by topic and partition
 }
 
-// A Member is one member of a group.
+// A Member describes one member of a consumer group.
 type Member struct {
-	Client string // client.id
-	Static bool
+	ClientID string // the member's client.id
+	IsStatic bool
 }
 
-// A Lag is how far a group's committed offset is behind the end of a log.
-type Lag struct {
+// A PartitionLag is the number of records by which a group's committed offset trails a partition's
+// log end offset.
+type PartitionLag struct {
 	Topic     string
 	Partition int32
 	Records   int64

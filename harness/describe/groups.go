@@ -6,71 +6,71 @@ import (
 	"strings"
 )
 
-func (w *writer) consumers() {
+func (w *scenarioWriter) writeConsumers() {
 	var lines []string
-	some := false
-	for i := range w.c.Groups {
-		g := &w.c.Groups[i]
+	hasGroups := false
+	for i := range w.cluster.Groups {
+		g := &w.cluster.Groups[i]
 		topics := w.groupTopics(g)
 		if len(g.Members) == 0 || len(topics) == 0 {
-			lines = append(lines, w.absent(g, topics))
+			lines = append(lines, w.omittedGroupComment(g, topics))
 			continue
 		}
-		some = true
-		lines = append(lines, w.group(g, topics)...)
+		hasGroups = true
+		lines = append(lines, w.groupLines(g, topics)...)
 	}
-	if some {
-		w.line("\nconsumers:")
+	if hasGroups {
+		w.writeLine("\nconsumers:")
 	} else {
-		w.line("\nconsumers: []")
+		w.writeLine("\nconsumers: []")
 	}
 	for _, l := range lines {
-		w.line("%s", l)
+		w.writeLine("%s", l)
 	}
 }
 
-// groupTopics are the topics of a group that the scenario has.
-func (w *writer) groupTopics(g *Group) []string {
-	own := w.own()
+// groupTopics returns the topics of a group that are included in the scenario.
+func (w *scenarioWriter) groupTopics(g *Group) []string {
+	userTopics := w.userTopics()
 	var names []string
 	for _, name := range g.Topics {
-		if slices.ContainsFunc(own, func(t *Topic) bool { return t.Name == name }) {
+		if slices.ContainsFunc(userTopics, func(t *Topic) bool { return t.Name == name }) {
 			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// absent says why a group is not in the scenario.
-func (w *writer) absent(g *Group, topics []string) string {
+// omittedGroupComment returns a YAML comment that explains why a group is left out of the scenario.
+func (w *scenarioWriter) omittedGroupComment(g *Group, topics []string) string {
 	why := "has no members"
 	if len(g.Members) > 0 {
 		why = "reads no topic of these"
 	}
-	text := fmt.Sprintf("  # Group %q %s", oneLine(g.Name), why)
+	text := fmt.Sprintf("  # Group %q %s", sanitizeLine(g.Name), why)
 	if len(topics) > 0 {
 		text += ", and has read " + strings.Join(topics, ", ")
 	}
-	if lag := lagWords(g); lag != "" {
+	if lag := describeLag(g); lag != "" {
 		text += "; " + lag
 	}
 	return text + "."
 }
 
-// group is the lines of one group.
-func (w *writer) group(g *Group, topics []string) []string {
-	name := w.name("group", g.Name)
+// groupLines returns the YAML lines for one consumer group.
+func (w *scenarioWriter) groupLines(g *Group, topics []string) []string {
+	name := w.sanitizeName("group", g.Name)
 	var lines []string
 	if strings.Trim(name, `"`) != g.Name {
-		lines = append(lines, fmt.Sprintf("  # The group is called %q there.", oneLine(g.Name)))
+		lines = append(lines, fmt.Sprintf("  # The group is called %q there.", sanitizeLine(g.Name)))
 	}
-	processing := w.processing(g, topics)
+	processing := w.processingLine(g, topics)
 	for i, t := range topics {
-		topics[i] = quoted(t)
+		topics[i] = quoteIfNeeded(t)
 	}
 	protocol, remark := protocolOf(g)
 	client := "client: java  # a guess: java or franz-go"
-	if slices.ContainsFunc(g.Members, func(m Member) bool { return m.Client == "kgo" }) {
+	if slices.ContainsFunc(g.Members, func(m Member) bool { return m.ClientID == "kgo" }) {
 		client = "client: franz-go  # by its client id"
 	}
 	lines = append(
@@ -82,47 +82,49 @@ func (w *writer) group(g *Group, topics []string) []string {
 		"    "+processing,
 		"    "+client,
 	)
-	if !slices.ContainsFunc(g.Members, func(m Member) bool { return !m.Static }) {
+	if !slices.ContainsFunc(g.Members, func(m Member) bool { return !m.IsStatic }) {
 		lines = append(lines, "    config: {group.instance.id: given}  # its members are static")
 	}
 	if g.State != "" && g.State != "Stable" {
-		lines = append(lines, "    # It was not stable: "+oneLine(g.State)+".")
+		lines = append(lines, "    # It was not stable: "+sanitizeLine(g.State)+".")
 	}
-	if lag := lagWords(g); lag != "" {
+	if lag := describeLag(g); lag != "" {
 		lines = append(lines, "    # "+strings.ToUpper(lag[:1])+lag[1:]+".")
 	}
 	return lines
 }
 
-// protocolOf is a group's protocol as the language calls it, and a remark.
+// protocolOf returns the scenario name of a group's rebalance protocol and an optional trailing
+// YAML comment.
 func protocolOf(g *Group) (protocol, remark string) {
 	switch {
-	case g.Next:
+	case g.UsesConsumerProtocol:
 		return "consumer", "  # KIP-848"
 	case strings.Contains(g.Assignor, "cooperative"):
 		return "cooperative", ""
 	case g.Assignor == "" || g.Assignor == "range":
 		return "eager", ""
 	default:
-		return "eager", fmt.Sprintf("  # its assignor is %q", oneLine(g.Assignor))
+		return "eager", fmt.Sprintf("  # its assignor is %q", sanitizeLine(g.Assignor))
 	}
 }
 
-// lagWords says how far a group is behind; "" if it has no commits.
-func lagWords(g *Group) string {
+// describeLag describes a group's lag in words. It returns "" if the group has no committed
+// offsets.
+func describeLag(g *Group) string {
 	if len(g.Lag) == 0 {
 		return ""
 	}
-	total, most := int64(0), g.Lag[0]
+	total, largest := int64(0), g.Lag[0]
 	for _, l := range g.Lag {
 		total += l.Records
-		if l.Records > most.Records {
-			most = l
+		if l.Records > largest.Records {
+			largest = l
 		}
 	}
 	text := fmt.Sprintf("its commits are %d records behind", total)
 	if total > 0 && len(g.Lag) > 1 {
-		text += fmt.Sprintf(", %d of them in %s-%d", most.Records, most.Topic, most.Partition)
+		text += fmt.Sprintf(", %d of them in %s-%d", largest.Records, largest.Topic, largest.Partition)
 	}
 	return text
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/harness/login"
 )
 
-// checkLogins logs in to real brokers in each way that they offer, and sees what the user may see.
-func (s *shop) checkLogins() {
+// checkLogins logs in to real brokers with each supported mechanism and checks what each user is
+// allowed to describe.
+func (s *securedCluster) checkLogins() {
 	s.Helper()
 	claims := fmt.Sprintf(`{"sub": "admin", "iat": %d, "exp": %d}`, time.Now().Unix(), time.Now().Add(time.Hour).Unix())
 	token := base64.RawURLEncoding.EncodeToString([]byte(`{"alg": "none"}`)) + "." + base64.RawURLEncoding.EncodeToString([]byte(claims)) + "."
@@ -22,19 +23,19 @@ func (s *shop) checkLogins() {
 	defer endpoint.Close()
 	const bearer = "sasl.mechanism=OAUTHBEARER\nsasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required "
 	for _, c := range []struct {
-		name, config, refused string
+		name, config, wantErr string
 		topics                int
-		untold                string
+		unavailable           string
 	}{
-		{"PLAIN", s.as("PLAIN", "admin", password), "", 6, ""},
-		{"SCRAM-SHA-256", s.as("SCRAM-SHA-256", "admin", password), "", 6, ""},
-		{"SCRAM-SHA-512", s.as("SCRAM-SHA-512", "admin", password), "", 6, ""},
-		{"OAUTHBEARER with claims", s.tls + bearer + "unsecuredLoginStringClaim_sub=admin;", "", 6, ""},
-		{"OAUTHBEARER with an endpoint", s.tls + bearer + "clientId=kafkasim clientSecret=hunter2;\nsasl.oauthbearer.token.endpoint.url=" + endpoint.URL, "", 6, ""},
-		{"one topic alone", s.as("SCRAM-SHA-512", "viewer", password), "", 1, "the settings of brokers 1, 2, 3: no ACL lets this user describe the cluster"},
-		{"all but a topic", s.as("SCRAM-SHA-512", "keeper", password), "", 1, "the topics audit, clicks, invoices, parcels, payments: no ACL lets this user describe them"},
-		{"a wrong password", s.as("SCRAM-SHA-512", "viewer", "hunter3"), "refuses the login", 0, ""},
-		{"no login", strings.Replace(s.tls, "SASL_SSL", "SSL", 1), "wants another security.protocol than SSL", 0, ""},
+		{"PLAIN", s.clientProperties("PLAIN", "admin", password), "", 6, ""},
+		{"SCRAM-SHA-256", s.clientProperties("SCRAM-SHA-256", "admin", password), "", 6, ""},
+		{"SCRAM-SHA-512", s.clientProperties("SCRAM-SHA-512", "admin", password), "", 6, ""},
+		{"OAUTHBEARER with claims", s.tlsProperties + bearer + "unsecuredLoginStringClaim_sub=admin;", "", 6, ""},
+		{"OAUTHBEARER with an endpoint", s.tlsProperties + bearer + "clientId=kafkasim clientSecret=hunter2;\nsasl.oauthbearer.token.endpoint.url=" + endpoint.URL, "", 6, ""},
+		{"one topic alone", s.clientProperties("SCRAM-SHA-512", "viewer", password), "", 1, "the settings of brokers 1, 2, 3: no ACL lets this user describe the cluster"},
+		{"all but a topic", s.clientProperties("SCRAM-SHA-512", "keeper", password), "", 1, "the topics audit, clicks, invoices, parcels, payments: no ACL lets this user describe them"},
+		{"a wrong password", s.clientProperties("SCRAM-SHA-512", "viewer", "hunter3"), "refuses the login", 0, ""},
+		{"no login", strings.Replace(s.tlsProperties, "SASL_SSL", "SSL", 1), "wants another security.protocol than SSL", 0, ""},
 		{"no TLS", "", "wants another security.protocol than PLAINTEXT", 0, ""},
 	} {
 		s.Run(c.name, func(t *testing.T) {
@@ -42,10 +43,10 @@ func (s *shop) checkLogins() {
 			if err != nil {
 				t.Fatal(err)
 			}
-			found, err := Look(t.Context(), s.address(), l, 0)
-			if c.refused != "" {
-				if err == nil || !strings.Contains(err.Error(), c.refused) {
-					t.Errorf("%v, want that the broker %s", err, c.refused)
+			found, err := Fetch(t.Context(), s.securedAddress(), l, 0)
+			if c.wantErr != "" {
+				if err == nil || !strings.Contains(err.Error(), c.wantErr) {
+					t.Errorf("%v, want that the broker %s", err, c.wantErr)
 				}
 				return
 			}
@@ -56,11 +57,11 @@ func (s *shop) checkLogins() {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if len(found.own()) != c.topics || len(found.Brokers) != 3 || strings.Contains(string(text), "hunter2") {
-				t.Errorf("%d brokers, topics %v in\n%s", len(found.Brokers), found.own(), text)
+			if len(found.userTopics()) != c.topics || len(found.Brokers) != 3 || strings.Contains(string(text), "hunter2") {
+				t.Errorf("%d brokers, topics %v in\n%s", len(found.Brokers), found.userTopics(), text)
 			}
-			if untold := strings.Join(found.Untold, "\n"); (untold == "") != (c.untold == "") || !strings.Contains(untold, c.untold) {
-				t.Errorf("unknown: %s", untold)
+			if unavailable := strings.Join(found.Unavailable, "\n"); (unavailable == "") != (c.unavailable == "") || !strings.Contains(unavailable, c.unavailable) {
+				t.Errorf("unknown: %s", unavailable)
 			}
 		})
 	}

@@ -16,11 +16,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// spread is a topic of n partitions, each on rf of the brokers in turn.
-func spread(name string, n, rf int, ids ...int32) Topic {
+// roundRobinTopic returns a topic with n partitions whose rf replicas are assigned to the brokers
+// round-robin.
+func roundRobinTopic(name string, n, rf int, ids ...int32) Topic {
 	t := Topic{Name: name}
 	for p := range n {
-		part := Partition{Start: 0, End: 1000, Later: Untold, Bytes: 300_000}
+		part := Partition{StartOffset: 0, EndOffset: 1000, SecondEndOffset: Unknown, SizeBytes: 300_000}
 		for r := range rf {
 			part.Replicas = append(part.Replicas, ids[(p+r)%len(ids)])
 		}
@@ -29,28 +30,29 @@ func spread(name string, n, rf int, ids ...int32) Topic {
 	return t
 }
 
-// plain is a cluster that tells everything and has nothing out of the ordinary.
-func plain() *Cluster {
+// typicalCluster returns an ordinary cluster for which every detail is known.
+func typicalCluster() *Cluster {
 	c := &Cluster{
-		Address: "kafka.example:9092", Seen: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), ID: "abc",
-		Software: "v4.3", Metadata: 30, ELR: 1,
+		Address: "kafka.example:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), ID: "abc",
+		SoftwareVersion: "v4.3", MetadataVersion: 30, ELRVersion: 1,
 		Brokers: []Broker{{ID: 1}, {ID: 2}, {ID: 3}}, Voters: []int32{101},
-		Topics: []Topic{spread("events", 3, 3, 1, 2, 3)},
+		Topics: []Topic{roundRobinTopic("events", 3, 3, 1, 2, 3)},
 		Groups: []Group{{
-			Name: "billing", Assignor: "range", State: "Stable", Members: []Member{{Client: "app-1"}, {Client: "app-2"}},
-			Topics: []string{"events"}, Lag: []Lag{{"events", 0, 0}, {"events", 1, 12}, {"events", 2, 3}},
+			Name: "billing", Assignor: "range", State: "Stable", Members: []Member{{ClientID: "app-1"}, {ClientID: "app-2"}},
+			Topics: []string{"events"}, Lag: []PartitionLag{{"events", 0, 0}, {"events", 1, 12}, {"events", 2, 3}},
 		}},
-		Between: 10 * time.Second,
+		SampleInterval: 10 * time.Second,
 	}
 	for p := range c.Topics[0].Partitions {
-		c.Topics[0].Partitions[p].Later = 1000 + int64(p+1)*5000
+		c.Topics[0].Partitions[p].SecondEndOffset = 1000 + int64(p+1)*5000
 	}
 	return c
 }
 
-// odd is a cluster with everything that the language says otherwise, or cannot say.
-func odd() *Cluster {
-	moving := spread("moving", 4, 2, 7, 12, 1001)
+// unusualCluster returns a cluster with the features that a scenario expresses differently or
+// cannot express at all.
+func unusualCluster() *Cluster {
+	moving := roundRobinTopic("moving", 4, 2, 7, 12, 1001)
 	moving.Partitions[2].Replicas = []int32{7, 12, 1001}
 	settings := func(fetchers string) []Setting {
 		return []Setting{
@@ -58,69 +60,69 @@ func odd() *Cluster {
 			{Name: "min.insync.replicas", Value: "2"},
 			{Name: "log.cleaner.threads", Value: "3"},
 			{Name: "listeners", Value: "PLAINTEXT://:9092"},
-			{Name: "sasl.jaas.config", Secret: true},
+			{Name: "sasl.jaas.config", Sensitive: true},
 			{Name: "some.password", Value: "do not tell"},
 		}
 	}
-	compact := spread("1.of-many", 12, 3, 1001, 12, 7)
+	compact := roundRobinTopic("1.of-many", 12, 3, 1001, 12, 7)
 	compact.Settings = []Setting{
 		{Name: "retention.ms", Value: "-1"}, {Name: "cleanup.policy", Value: "compact"}, {Name: "min.insync.replicas", Value: "1"},
 	}
-	offsets := spread("__consumer_offsets", 5, 1, 7, 12)
+	offsets := roundRobinTopic("__consumer_offsets", 5, 1, 7, 12)
 	offsets.Internal = true
 	return &Cluster{
-		Address: "10.0.0.1:9092", Seen: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC),
-		Software: "at least v4.4", Metadata: 31, ELR: Untold,
+		Address: "10.0.0.1:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC),
+		SoftwareVersion: "at least v4.4", MetadataVersion: 31, ELRVersion: Unknown,
 		Brokers: []Broker{
 			{ID: 7, Rack: "zone a", Settings: settings("4")}, {ID: 12, Settings: settings("4")}, {ID: 1001, Rack: "b", Settings: settings("8")},
 		},
-		Topics: []Topic{offsets, compact, moving, {Name: "gone", Partitions: nil}, spread("on-a-dead-one", 1, 1, 2000)},
+		Topics: []Topic{offsets, compact, moving, {Name: "gone", Partitions: nil}, roundRobinTopic("on-a-dead-one", 1, 1, 2000)},
 		Groups: []Group{
-			{Name: "a b", Assignor: "roundrobin", State: "PreparingRebalance", Members: []Member{{Client: "kgo", Static: true}}, Topics: []string{"1.of-many"}},
-			{Name: "a_b", Next: true, Assignor: "uniform", State: "Stable", Members: []Member{{}}, Topics: []string{"1.of-many", "moving"}},
-			{Name: "left\nlong ago", State: "Empty", Topics: []string{"moving"}, Lag: []Lag{{"moving", 0, 77}}},
+			{Name: "a b", Assignor: "roundrobin", State: "PreparingRebalance", Members: []Member{{ClientID: "kgo", IsStatic: true}}, Topics: []string{"1.of-many"}},
+			{Name: "a_b", UsesConsumerProtocol: true, Assignor: "uniform", State: "Stable", Members: []Member{{}}, Topics: []string{"1.of-many", "moving"}},
+			{Name: "left\nlong ago", State: "Empty", Topics: []string{"moving"}, Lag: []PartitionLag{{"moving", 0, 77}}},
 			{Name: "elsewhere", State: "Stable", Assignor: "range", Members: []Member{{}}, Topics: []string{"of-another"}},
 		},
-		Untold: []string{"the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"},
+		Unavailable: []string{"the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"},
 	}
 }
 
-// watched is a cluster whose day a Prometheus has seen: 600 records a second, and a group that was away and then read
-// 1,000 a second with two members.
-func watched() *Cluster {
-	c := plain()
-	c.Topics = append(c.Topics, spread("idle", 3, 3, 1, 2, 3))
-	c.PastFile, c.Past = "mine.measured.csv", &monitor.Past{Begins: c.Seen.Add(-24 * time.Hour), Every: 5 * time.Minute}
-	rates, none, lag := make([]float64, c.Past.Len()), make([]float64, c.Past.Len()), make([]float64, 5*c.Past.Len())
+// clusterWithHistory returns a cluster with 24 hours of Prometheus data: 600 records/s of traffic,
+// and a two-member group that was down and then consumed 1,000 records/s.
+func clusterWithHistory() *Cluster {
+	c := typicalCluster()
+	c.Topics = append(c.Topics, roundRobinTopic("idle", 3, 3, 1, 2, 3))
+	c.HistoryFile, c.History = "mine.measured.csv", &monitor.History{Start: c.FetchedAt.Add(-24 * time.Hour), Step: 5 * time.Minute}
+	rates, none, lag := make([]float64, c.History.Len()), make([]float64, c.History.Len()), make([]float64, 5*c.History.Len())
 	for i := range rates {
 		rates[i] = 600
 	}
-	for i := range 60 { // minutes
+	for i := range 60 { // one lag sample per minute
 		lag[300+i] = float64(60-i) * 400 * 60
 	}
-	c.Past.Traffic = map[string][]float64{"events": rates, "idle": none}
-	c.Past.Lag = map[string][]float64{"billing": lag}
+	c.History.Traffic = map[string][]float64{"events": rates, "idle": none}
+	c.History.Lag = map[string][]float64{"billing": lag}
 	return c
 }
 
-// TestScenarioText: what is written, to be read as a whole (GOLDEN=update writes it
-// anew), and valid: at once after two looks, with its rates filled in after one.
-func TestScenarioText(t *testing.T) {
-	empty := &Cluster{Address: "localhost:9092", Seen: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), Software: "v4.0", Metadata: 25, Brokers: []Broker{{ID: 0}}, Voters: []int32{0}}
+// TestScenarioMatchesGoldenFiles compares generated scenarios with golden files (GOLDEN=update
+// rewrites them). It also checks that placeholder rates are their only validation errors.
+func TestScenarioMatchesGoldenFiles(t *testing.T) {
+	empty := &Cluster{Address: "localhost:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), SoftwareVersion: "v4.0", MetadataVersion: 25, Brokers: []Broker{{ID: 0}}, Voters: []int32{0}}
 	for _, c := range []struct {
-		name    string
-		cluster *Cluster
-		blanks  int
-	}{{"plain", plain(), 0}, {"odd", odd(), 3}, {"empty", empty, 0}, {"watched", watched(), 0}} {
+		name             string
+		cluster          *Cluster
+		wantPlaceholders int
+	}{{"plain", typicalCluster(), 0}, {"odd", unusualCluster(), 3}, {"empty", empty, 0}, {"watched", clusterWithHistory(), 0}} {
 		t.Run(c.name, func(t *testing.T) {
 			text, err := c.cluster.Scenario()
 			if err != nil {
 				t.Fatal(err)
 			}
-			golden(t, c.name+".yaml", string(text))
-			_, problems := parse.Scenario("found", text, parse.Options{ReadFile: func(string) ([]byte, error) { return c.cluster.Measured(), nil }})
-			if len(problems) != c.blanks {
-				t.Errorf("%d rates are blank, and the problems are %+v", c.blanks, problems)
+			checkGolden(t, c.name+".yaml", string(text))
+			_, problems := parse.Scenario("found", text, parse.Options{ReadFile: func(string) ([]byte, error) { return c.cluster.HistoryCSV(), nil }})
+			if len(problems) != c.wantPlaceholders {
+				t.Errorf("%d rates are blank, and the problems are %+v", c.wantPlaceholders, problems)
 			}
 			for _, p := range problems {
 				if !strings.Contains(p.Message, "is not a rate; write a rate such as 2000/s") {
@@ -134,8 +136,8 @@ func TestScenarioText(t *testing.T) {
 	}
 }
 
-// golden compares text with a file, or writes it with GOLDEN=update.
-func golden(t *testing.T, name, got string) {
+// checkGolden compares got with a file in testdata. With GOLDEN=update it rewrites the file first.
+func checkGolden(t *testing.T, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
 	if os.Getenv("GOLDEN") == "update" {
@@ -152,9 +154,9 @@ func golden(t *testing.T, name, got string) {
 	}
 }
 
-// TestControllersInWords: the quorum is dedicated, all brokers, or what a scenario can
-// only come near to.
-func TestControllersInWords(t *testing.T) {
+// TestScenarioDescribesControllerQuorum covers dedicated controllers, combined mode, and quorums
+// that a scenario can only approximate.
+func TestScenarioDescribesControllerQuorum(t *testing.T) {
 	for _, c := range []struct {
 		voters []int32
 		want   string
@@ -166,7 +168,7 @@ func TestControllersInWords(t *testing.T) {
 		{[]int32{1, 101, 102}, "controllers: 2  # a guess"},
 		{[]int32{101, 102}, "controllers: 2  # dedicated ones: 101, 102; a guess: one in each rack in turn"},
 	} {
-		cluster := plain()
+		cluster := typicalCluster()
 		cluster.Voters = c.voters
 		if len(c.voters) == 2 {
 			cluster.Brokers[0].Rack = "a"
@@ -181,27 +183,28 @@ func TestControllersInWords(t *testing.T) {
 	}
 }
 
-// TestGroupsOfASmallClusterStart: two brokers whose offsets topic has two replicas are written
-// down with what lets their groups start.
-func TestGroupsOfASmallClusterStart(t *testing.T) {
-	cluster := plain()
-	offsets := spread("__consumer_offsets", 50, 2, 1, 2)
+// TestTwoBrokerScenarioLetsGroupsStart checks that the scenario keeps the offsets topic's
+// replication factor of 2, without which consumer groups could not start on two brokers.
+func TestTwoBrokerScenarioLetsGroupsStart(t *testing.T) {
+	cluster := typicalCluster()
+	offsets := roundRobinTopic("__consumer_offsets", 50, 2, 1, 2)
 	offsets.Internal = true
-	cluster.Brokers, cluster.Topics = cluster.Brokers[:2], []Topic{spread("events", 3, 2, 1, 2), offsets}
+	cluster.Brokers, cluster.Topics = cluster.Brokers[:2], []Topic{roundRobinTopic("events", 3, 2, 1, 2), offsets}
 	text, err := cluster.Scenario()
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, _ := scenarios.Parse("found", []byte(strings.ReplaceAll(string(text), blank, "rate: 1/s")), nil)
+	spec, _ := scenarios.Parse("found", []byte(strings.ReplaceAll(string(text), ratePlaceholder, "rate: 1/s")), nil)
 	warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "offsets") })
-	if len(spec.Groups) == 0 || !spec.Clusters[0].GroupsStart() || warned {
+	if len(spec.Groups) == 0 || !spec.Clusters[0].CanCreateOffsetsTopic() || warned {
 		t.Errorf("%d groups, warnings %+v, in\n%s", len(spec.Groups), spec.Warnings, text)
 	}
 }
 
-// TestVersionInWords: the release is that of the software, else of the metadata, else
-// a guess, and what is not modelled becomes its neighbour.
-func TestVersionInWords(t *testing.T) {
+// TestDetectVersion checks that the version comes from the software version, then from
+// metadata.version, then from a default, and that an unmodelled release maps to the nearest
+// modelled one.
+func TestDetectVersion(t *testing.T) {
 	for _, c := range []struct {
 		software string
 		metadata int16
@@ -215,16 +218,16 @@ func TestVersionInWords(t *testing.T) {
 		{"unknown custom version", 29, "4.2: by its metadata.version; metadata.version is 29, of 4.2"},
 		{"", 0, "4.3: a guess: the brokers do not tell"},
 	} {
-		version, why := versionOf(c.software, c.metadata)
+		version, why := detectVersion(c.software, c.metadata)
 		if got := version + ": " + why; got != c.want {
 			t.Errorf("%q with metadata.version %d is %s, want %s", c.software, c.metadata, got, c.want)
 		}
 	}
 }
 
-// TestAnyNamesAreValid: whatever racks and groups are called, and whatever their
-// settings say, the file is valid.
-func TestAnyNamesAreValid(t *testing.T) {
+// TestScenarioIsValidForArbitraryNames checks that random rack names, group names and setting
+// values still yield a valid scenario.
+func TestScenarioIsValidForArbitraryNames(t *testing.T) {
 	s := rng.New(1, "describe", "names")
 	letters := []rune("aZ0._-: #\"'\n\t{}[],&*!|>%@`~ä\x00日?\\null")
 	word := func() string {
@@ -235,11 +238,11 @@ func TestAnyNamesAreValid(t *testing.T) {
 		return b.String()
 	}
 	for i := range 300 {
-		c := plain()
-		c.ID, c.Software, c.Untold = word(), word(), []string{word()}
+		c := typicalCluster()
+		c.ID, c.SoftwareVersion, c.Unavailable = word(), word(), []string{word()}
 		for b := range c.Brokers {
 			c.Brokers[b].Rack = word()
-			c.Brokers[b].Settings = []Setting{{Name: "num.io.threads", Value: word()}, {Name: "x" + oneLine(word()), Value: word()}}
+			c.Brokers[b].Settings = []Setting{{Name: "num.io.threads", Value: word()}, {Name: "x" + sanitizeLine(word()), Value: word()}}
 		}
 		c.Topics[0].Settings = []Setting{{Name: "retention.ms", Value: word()}, {Name: "y", Value: word()}}
 		for g := range 3 {

@@ -8,41 +8,41 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// brokerSettings writes the cluster's config: what most brokers have, and remarks
-// about the others.
-func (w *writer) brokerSettings() {
+// writeBrokerConfig writes the cluster's config section. It uses the most common value of each
+// setting and lists deviating brokers in comments.
+func (w *scenarioWriter) writeBrokerConfig() {
 	var lines []string
-	left := 0
-	for _, name := range w.settingNames() {
-		if local(name) {
-			left++
+	omitted := 0
+	for _, name := range w.brokerSettingNames() {
+		if isDeploymentSetting(name) {
+			omitted++
 			continue
 		}
-		lines = append(lines, w.brokerSetting(name)...)
+		lines = append(lines, w.brokerSettingLines(name)...)
 	}
-	lines = append(lines, w.offsetsTopic()...)
+	lines = append(lines, w.offsetsTopicLines()...)
 	if slices.ContainsFunc(lines, func(l string) bool { return !strings.HasPrefix(l, "#") }) {
-		w.line("  config:")
+		w.writeLine("  config:")
 	} else {
 		remark := ""
-		if slices.ContainsFunc(w.c.Brokers, func(b Broker) bool { return b.Silent }) {
+		if slices.ContainsFunc(w.cluster.Brokers, func(b Broker) bool { return b.SettingsUnknown }) {
 			remark = "  # a guess: Kafka's defaults"
 		}
-		w.line("  config: {}%s", remark)
+		w.writeLine("  config: {}%s", remark)
 	}
 	for _, l := range lines {
-		w.line("    %s", l)
+		w.writeLine("    %s", l)
 	}
-	if left > 0 {
-		w.line("  # Left out: %d settings of addresses, directories, roles and security.", left)
+	if omitted > 0 {
+		w.writeLine("  # Left out: %d settings of addresses, directories, roles and security.", omitted)
 	}
 }
 
-// settingNames are the names that any broker has a value for, ascending.
-func (w *writer) settingNames() []string {
+// brokerSettingNames returns the sorted names of the settings that any broker has a value for.
+func (w *scenarioWriter) brokerSettingNames() []string {
 	var names []string
-	for i := range w.c.Brokers {
-		for _, s := range w.c.Brokers[i].Settings {
+	for i := range w.cluster.Brokers {
+		for _, s := range w.cluster.Brokers[i].Settings {
 			names = append(names, s.Name)
 		}
 	}
@@ -50,38 +50,39 @@ func (w *writer) settingNames() []string {
 	return slices.Compact(names)
 }
 
-// brokerSetting is the lines for one setting of the brokers.
-func (w *writer) brokerSetting(name string) []string {
-	values := make([]string, len(w.c.Brokers)) // "" for Kafka's default
+// brokerSettingLines returns the YAML lines for one broker setting, or nil if its value is
+// sensitive.
+func (w *scenarioWriter) brokerSettingLines(name string) []string {
+	values := make([]string, len(w.cluster.Brokers)) // per broker; "" means Kafka's default
 	counts := map[string]int{}
-	for i := range w.c.Brokers {
-		b := &w.c.Brokers[i]
+	for i := range w.cluster.Brokers {
+		b := &w.cluster.Brokers[i]
 		if k := slices.IndexFunc(b.Settings, func(s Setting) bool { return s.Name == name }); k >= 0 {
-			if b.Settings[k].Secret {
+			if b.Settings[k].Sensitive {
 				return nil
 			}
-			values[i] = oneLine(b.Settings[k].Value)
+			values[i] = sanitizeLine(b.Settings[k].Value)
 		}
 		counts[values[i]]++
 	}
-	usual := values[0]
+	mostCommon := values[0]
 	for _, v := range values {
-		if counts[v] > counts[usual] {
-			usual = v
+		if counts[v] > counts[mostCommon] {
+			mostCommon = v
 		}
 	}
 	line := "# " + name + " is Kafka's default"
-	if usual != "" {
-		line = settingLine(name, usual, kafkaconfig.TakesBrokerSetting(name, usual))
+	if mostCommon != "" {
+		line = settingLine(name, mostCommon, kafkaconfig.ValidateBrokerSetting(name, mostCommon))
 	}
 	var others []string
 	for i, v := range values {
 		switch {
-		case v == usual:
+		case v == mostCommon:
 		case v == "":
-			others = append(others, fmt.Sprintf("broker %d has Kafka's default", w.broker(w.c.Brokers[i].ID)))
+			others = append(others, fmt.Sprintf("broker %d has Kafka's default", w.brokerNumber(w.cluster.Brokers[i].ID)))
 		default:
-			others = append(others, fmt.Sprintf("broker %d has %s", w.broker(w.c.Brokers[i].ID), v))
+			others = append(others, fmt.Sprintf("broker %d has %s", w.brokerNumber(w.cluster.Brokers[i].ID), v))
 		}
 	}
 	if len(others) > 0 {
@@ -90,25 +91,26 @@ func (w *writer) brokerSetting(name string) []string {
 	return []string{line}
 }
 
-// settingLine is one setting, or a remark about it if the language does not take it.
-func settingLine(name, value string, refused error) string {
-	if refused != nil {
+// settingLine returns the YAML line for a setting, or a comment if scenarios do not support the
+// setting.
+func settingLine(name, value string, rejected error) string {
+	if rejected != nil {
 		return fmt.Sprintf("# not modelled: %s = %s", name, value)
 	}
 	return name + ": " + value
 }
 
-// offsetsTopic is what __consumer_offsets has instead of what its settings say by
-// default.
-func (w *writer) offsetsTopic() []string {
-	i := slices.IndexFunc(w.c.Topics, func(t Topic) bool { return t.Name == "__consumer_offsets" })
-	if i < 0 || len(w.c.Topics[i].Partitions) == 0 {
+// offsetsTopicLines returns config lines for the partition count and replication factor of
+// __consumer_offsets, if they differ from Kafka's defaults and no broker setting covers them.
+func (w *scenarioWriter) offsetsTopicLines() []string {
+	i := slices.IndexFunc(w.cluster.Topics, func(t Topic) bool { return t.Name == "__consumer_offsets" })
+	if i < 0 || len(w.cluster.Topics[i].Partitions) == 0 {
 		return nil
 	}
 	const remark = "  # as __consumer_offsets has it"
-	partitions := w.c.Topics[i].Partitions
+	partitions := w.cluster.Topics[i].Partitions
 	var lines []string
-	names := w.settingNames()
+	names := w.brokerSettingNames()
 	if n := len(partitions); n != 50 && !slices.Contains(names, "offsets.topic.num.partitions") {
 		lines = append(lines, fmt.Sprintf("offsets.topic.num.partitions: %d%s", n, remark))
 	}
@@ -118,17 +120,16 @@ func (w *writer) offsetsTopic() []string {
 	return lines
 }
 
-// local reports whether a broker's setting says where it is, what it is, or whom it
-// trusts: it belongs to a broker, not to the behaviour of a cluster, and some is
-// nobody's business.
-func local(name string) bool {
-	for _, begin := range []string{
+// isDeploymentSetting reports whether a broker setting concerns addresses, directories, roles or
+// security. Such settings do not affect the cluster's behaviour, and some are confidential.
+func isDeploymentSetting(name string) bool {
+	for _, prefix := range []string{
 		"listener", "advertised.", "inter.broker.listener", "controller.listener", "controller.quorum.voters",
 		"controller.quorum.bootstrap", "early.start.listeners", "node.id", "broker.id", "broker.rack", "process.roles", "log.dir",
 		"metadata.log.dir", "ssl.", "sasl.", "security.", "password.", "principal.", "authorizer.", "super.users", "zookeeper.",
 		"delegation.token", "connection.failed.authentication", "confluent.", "metric.reporters", "config.providers",
 	} {
-		if strings.HasPrefix(name, begin) {
+		if strings.HasPrefix(name, prefix) {
 			return true
 		}
 	}

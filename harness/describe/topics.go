@@ -8,38 +8,39 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-func (w *writer) topics() {
-	w.line("\ntopics:")
-	own := w.own()
-	if len(own) == 0 {
-		w.line("  # The cluster has no topics of anybody's; this one is an example.")
-		w.line("  - {name: events, partitions: 6, replication_factor: %d}", min(3, max(1, len(w.ids))))
+func (w *scenarioWriter) writeTopics() {
+	w.writeLine("\ntopics:")
+	userTopics := w.userTopics()
+	if len(userTopics) == 0 {
+		w.writeLine("  # The cluster has no topics of anybody's; this one is an example.")
+		w.writeLine("  - {name: events, partitions: 6, replication_factor: %d}", min(3, max(1, len(w.brokerIDs))))
 	}
-	for _, t := range own {
-		w.line("  - name: %s", quoted(t.Name))
-		w.line("    partitions: %d", len(t.Partitions))
-		w.placement(t)
-		w.topicSettings(t)
+	for _, t := range userTopics {
+		w.writeLine("  - name: %s", quoteIfNeeded(t.Name))
+		w.writeLine("    partitions: %d", len(t.Partitions))
+		w.writeReplicaAssignment(t)
+		w.writeTopicConfig(t)
 	}
 }
 
-// placement writes where a topic's replicas are. While partitions are moved some have
-// more replicas than the others; then Kafka's own placement has to do.
-func (w *writer) placement(t *Topic) {
+// writeReplicaAssignment writes a topic's replication factor and replica assignment. During a
+// reassignment some partitions have extra replicas; the assignment is then omitted, so that Kafka's
+// default placement applies.
+func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 	rf := len(t.Partitions[0].Replicas)
 	for _, p := range t.Partitions {
 		rf = min(rf, len(p.Replicas))
 	}
-	w.line("    replication_factor: %d", max(1, rf))
+	w.writeLine("    replication_factor: %d", max(1, rf))
 	var rows []string
 	for _, p := range t.Partitions {
 		if len(p.Replicas) != rf || rf == 0 {
-			w.line("    # Its partitions have from %d replicas up, as while they are moved: where they are is left out.", rf)
+			w.writeLine("    # Its partitions have from %d replicas up, as while they are moved: where they are is left out.", rf)
 			return
 		}
 		row := make([]string, rf)
 		for i, id := range p.Replicas {
-			row[i] = fmt.Sprint(w.broker(id))
+			row[i] = fmt.Sprint(w.brokerNumber(id))
 		}
 		rows = append(rows, "["+strings.Join(row, ", ")+"]")
 	}
@@ -50,79 +51,80 @@ func (w *writer) placement(t *Topic) {
 			row = ", " + row
 		}
 		if len(text)+len(row) > width {
-			w.line("%s,", text)
+			w.writeLine("%s,", text)
 			text, row = "      ", strings.TrimPrefix(row, ", ")
 		}
 		text += row
 	}
-	w.line("%s]", text)
+	w.writeLine("%s]", text)
 }
 
-func (w *writer) topicSettings(t *Topic) {
+func (w *scenarioWriter) writeTopicConfig(t *Topic) {
 	var config, remarks []string
 	settings := slices.Clone(t.Settings)
 	slices.SortFunc(settings, func(a, b Setting) int { return strings.Compare(a.Name, b.Name) })
 	for _, s := range settings {
-		refused := kafkaconfig.TakesTopicSetting(s.Name, s.Value)
-		line := settingLine(s.Name, oneLine(s.Value), refused)
+		rejected := kafkaconfig.ValidateTopicSetting(s.Name, s.Value)
+		line := settingLine(s.Name, sanitizeLine(s.Value), rejected)
 		switch {
-		case s.Secret:
-		case refused != nil:
+		case s.Sensitive:
+		case rejected != nil:
 			remarks = append(remarks, line)
 		default:
 			config = append(config, line)
 		}
 	}
 	if len(config) > 0 {
-		w.line("    config: {%s}", strings.Join(config, ", "))
+		w.writeLine("    config: {%s}", strings.Join(config, ", "))
 	}
 	for _, r := range remarks {
-		w.line("    %s", r)
+		w.writeLine("    %s", r)
 	}
 }
 
-// producers writes one producer for each topic that somebody writes to, or may.
-func (w *writer) producers() {
-	w.line("\n# Kafka knows who has written, not who writes: one producer stands for all of a topic's.")
+// writeProducers writes one producer for each topic that receives records or whose traffic is
+// unknown.
+func (w *scenarioWriter) writeProducers() {
+	w.writeLine("\n# Kafka knows who has written, not who writes: one producer stands for all of a topic's.")
 	var lines []string
-	for _, t := range w.own() {
-		lines = append(lines, w.producer(t)...)
+	for _, t := range w.userTopics() {
+		lines = append(lines, w.producerLines(t)...)
 	}
 	if !slices.ContainsFunc(lines, func(l string) bool { return strings.HasPrefix(l, "  - ") }) {
-		w.line("producers: []")
+		w.writeLine("producers: []")
 	} else {
-		w.line("producers:")
+		w.writeLine("producers:")
 	}
 	for _, l := range lines {
-		w.line("%s", l)
+		w.writeLine("%s", l)
 	}
 }
 
-func (w *writer) producer(t *Topic) []string {
-	rate := blank + "       # records a second"
-	past, asked := w.pastRate(t)
+func (w *scenarioWriter) producerLines(t *Topic) []string {
+	rate := ratePlaceholder + "       # records a second"
+	historyRate, hasHistory := w.historicalRate(t)
 	switch {
-	case asked && past == "":
-		return []string{fmt.Sprintf("  # Nobody wrote to %s within %s.", t.Name, spelled(w.c.Past.Long()))}
-	case asked:
-		rate = past
-	case w.c.Between > 0:
-		n, known := written(t)
+	case hasHistory && historyRate == "":
+		return []string{fmt.Sprintf("  # Nobody wrote to %s within %s.", t.Name, formatDuration(w.cluster.History.Duration()))}
+	case hasHistory:
+		rate = historyRate
+	case w.cluster.SampleInterval > 0:
+		n, known := recordsBetweenSamples(t)
 		switch {
 		case !known:
 			return []string{fmt.Sprintf("  # Nobody could say where the logs of %s end.", t.Name)}
 		case n == 0:
-			return []string{fmt.Sprintf("  # Nobody wrote to %s within %v.", t.Name, w.c.Between)}
+			return []string{fmt.Sprintf("  # Nobody wrote to %s within %v.", t.Name, w.cluster.SampleInterval)}
 		}
-		rate = fmt.Sprintf("rate: %s         # %d records in %v", perSecond(float64(n)/w.c.Between.Seconds()), n, w.c.Between)
+		rate = fmt.Sprintf("rate: %s         # %d records in %v", formatRate(float64(n)/w.cluster.SampleInterval.Seconds()), n, w.cluster.SampleInterval)
 	}
 	size := "record_size: 1 KiB  # a guess"
-	if bytes, known := meanSize(t); known {
+	if bytes, known := meanRecordSize(t); known {
 		size = fmt.Sprintf("record_size: %d B  # the mean in its logs: compressed, with the overhead of batches", bytes)
 	}
 	return []string{
-		"  - name: " + quoted(t.Name),
-		"    topic: " + quoted(t.Name),
+		"  - name: " + quoteIfNeeded(t.Name),
+		"    topic: " + quoteIfNeeded(t.Name),
 		"    instances: 1        # a guess",
 		"    " + rate,
 		"    " + size,
@@ -132,24 +134,25 @@ func (w *writer) producer(t *Topic) []string {
 	}
 }
 
-// written is how many records were written to a topic between the two looks.
-func written(t *Topic) (n int64, known bool) {
+// recordsBetweenSamples returns the number of records appended to a topic between the two end
+// offset samples.
+func recordsBetweenSamples(t *Topic) (n int64, known bool) {
 	for _, p := range t.Partitions {
-		if p.End >= 0 && p.Later >= p.End {
-			n += p.Later - p.End
+		if p.EndOffset >= 0 && p.SecondEndOffset >= p.EndOffset {
+			n += p.SecondEndOffset - p.EndOffset
 			known = true
 		}
 	}
 	return n, known
 }
 
-// meanSize is the mean size of the records in a topic's logs.
-func meanSize(t *Topic) (bytes int64, known bool) {
+// meanRecordSize returns the mean size in bytes of the records in a topic's logs.
+func meanRecordSize(t *Topic) (bytes int64, known bool) {
 	var records int64
 	for _, p := range t.Partitions {
-		if p.Bytes >= 0 && p.Start >= 0 && p.End > p.Start {
-			bytes += p.Bytes
-			records += p.End - p.Start
+		if p.SizeBytes >= 0 && p.StartOffset >= 0 && p.EndOffset > p.StartOffset {
+			bytes += p.SizeBytes
+			records += p.EndOffset - p.StartOffset
 		}
 	}
 	if records == 0 || bytes < records {
@@ -158,8 +161,9 @@ func meanSize(t *Topic) (bytes int64, known bool) {
 	return bytes / records, true
 }
 
-// perSecond spells a rate with three digits or all that stand before the point.
-func perSecond(rate float64) string {
+// formatRate formats a per-second rate with about three significant digits, without dropping digits
+// before the decimal point.
+func formatRate(rate float64) string {
 	switch {
 	case rate >= 100:
 		return fmt.Sprintf("%.0f/s", rate)

@@ -6,37 +6,37 @@ import (
 	"strings"
 )
 
-// versionOf is the behaviour version for brokers that seem to run software, with a
-// finalized metadata.version, and how it was found.
-func versionOf(software string, metadata int16) (version, why string) {
+// detectVersion returns the Kafka version to simulate, given the brokers' guessed software version
+// and the finalized metadata.version. why explains how the version was determined.
+func detectVersion(software string, metadata int16) (version, why string) {
 	release := metadataRelease(metadata)
-	told := ""
+	metadataNote := ""
 	if metadata > 0 {
-		told = fmt.Sprintf("; metadata.version is %d, of %s", metadata, release)
+		metadataNote = fmt.Sprintf("; metadata.version is %d, of %s", metadata, release)
 	}
 	if found := regexp.MustCompile(`v(\d+\.\d+)`).FindStringSubmatch(software); found != nil {
-		version, why = modelled(found[1])
+		version, why = nearestModelledVersion(found[1])
 		if why == "" {
 			why = "by the requests that the brokers answer"
 			if software != "v"+version {
-				why += ", " + oneLine(software)
+				why += ", " + sanitizeLine(software)
 			}
 		}
-		return version, why + told
+		return version, why + metadataNote
 	}
 	if metadata > 0 {
-		version, why = modelled(release)
+		version, why = nearestModelledVersion(release)
 		if why == "" {
 			why = "by its metadata.version"
 		}
-		return version, why + told
+		return version, why + metadataNote
 	}
 	return "4.3", "a guess: the brokers do not tell"
 }
 
-// modelled is the nearest behaviour that is modelled, and a remark if that is
-// another.
-func modelled(release string) (version, remark string) {
+// nearestModelledVersion returns the modelled Kafka version closest to release, and a remark if the
+// two differ.
+func nearestModelledVersion(release string) (version, remark string) {
 	switch release {
 	case "4.0", "4.1", "4.2", "4.3":
 		return release, ""
@@ -47,7 +47,7 @@ func modelled(release string) (version, remark string) {
 	return "4.0", "the cluster runs " + release + ", which is not modelled: the nearest that is"
 }
 
-// metadataRelease is the release that brought a level of metadata.version
+// metadataRelease returns the Kafka release that introduced a level of metadata.version
 // (server-common/.../MetadataVersion.java).
 func metadataRelease(level int16) string {
 	switch {

@@ -28,38 +28,41 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A shop is a secured cluster with applications that use it.
-type shop struct {
+// A securedCluster is a test fixture: a real Kafka cluster with TLS, SASL and ACLs, and
+// applications that use it.
+type securedCluster struct {
 	*testing.T
 
-	kafka   *cluster.Cluster
-	tls     string // what a client.properties says of TLS
-	program string // kafkasim
-	release func() // this machine, for another measurement
+	kafka           *cluster.Cluster
+	tlsProperties   string // TLS section of a client.properties file
+	binaryPath      string // path of the kafkasim binary
+	releaseHostLock func() // frees the host for another measurement
 }
 
-// password is that of every user here, and nothing that is written has it.
+// password is shared by all test users. It must not appear in any output.
 const password = "hunter2 = /;"
 
-// as is the client.properties of a user.
-func (s *shop) as(mechanism, user, password string) string {
-	return s.tls + logintest.User(mechanism, user, password)
+// clientProperties returns the contents of a client.properties file for a user.
+func (s *securedCluster) clientProperties(mechanism, user, password string) string {
+	return s.tlsProperties + logintest.SASLProperties(mechanism, user, password)
 }
 
-// config is that of somebody who may see everything.
-func (s *shop) config() []byte { return []byte(s.as("SCRAM-SHA-512", "admin", password)) }
+// adminProperties returns the client.properties of a user who may describe everything.
+func (s *securedCluster) adminProperties() []byte {
+	return []byte(s.clientProperties("SCRAM-SHA-512", "admin", password))
+}
 
-// openShop starts the cluster: TLS with certificates on both sides, and SCRAM.
-func openShop(t *testing.T, o cluster.Options) *shop {
+// startSecuredCluster starts a cluster with mutual TLS and SCRAM authentication.
+func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	t.Helper()
-	release, err := cluster.Exclusive(t.Context())
+	release, err := cluster.AcquireMachineLock(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	release = sync.OnceFunc(release)
 	t.Cleanup(release)
-	authority := logintest.New(t)
-	o.Secured, o.Settings, o.Log = "SASL_SSL", authority.Broker(password), t.Output()
+	authority := logintest.NewAuthority(t)
+	o.SecurityProtocol, o.Settings, o.Log = "SASL_SSL", authority.BrokerSettings(password), t.Output()
 	spec, problems := scenarios.Parse("shop", []byte(`{scenario: shop, duration: 1 s, topics: [{name: x, partitions: 1, replication_factor: 3}],
   cluster: {kafka: "4.3", brokers: 3, controllers: 1, racks: [a, b, c], features: {eligible_leader_replicas: true}, config: {num.replica.fetchers: 2, broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500, offsets.topic.num.partitions: 3}}}`), nil)
 	if len(problems) > 0 {
@@ -74,21 +77,21 @@ func openShop(t *testing.T, o cluster.Options) *shop {
 			t.Error(err)
 		}
 	})
-	s := &shop{t, kafka, authority.Client(), filepath.Join(t.TempDir(), "kafkasim"), release}
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", s.program, "../../cmd/kafkasim").CombinedOutput(); err != nil {
+	s := &securedCluster{t, kafka, authority.ClientTLSProperties(), filepath.Join(t.TempDir(), "kafkasim"), release}
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", s.binaryPath, "../../cmd/kafkasim").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	inside, err := kgo.NewClient(kgo.SeedBrokers(kafka.Bootstrap()...))
+	internalClient, err := kgo.NewClient(kgo.SeedBrokers(kafka.BootstrapServers()...))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer inside.Close()
-	admin := kadm.NewClient(inside)
+	defer internalClient.Close()
+	admin := kadm.NewClient(internalClient)
 	two := "2"
 	if _, err := admin.CreateTopics(t.Context(), 3, 3, map[string]*string{"min.insync.replicas": &two}, "orders", "payments", "parcels", "clicks", "audit", "invoices"); err != nil {
 		t.Fatal(err)
 	}
-	for _, user := range []kadm.UpsertSCRAM{ // Kafka takes one change of a user at a time
+	for _, user := range []kadm.UpsertSCRAM{ // Kafka accepts one change per user and request
 		{User: "admin", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: password},
 		{User: "admin", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: password},
 		{User: "viewer", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: password},
@@ -99,48 +102,50 @@ func openShop(t *testing.T, o cluster.Options) *shop {
 			t.Fatal(err, altered.Error())
 		}
 	}
-	see := kadm.NewACLs().Allow("User:viewer", "User:keeper").AllowHosts("*").Topics("orders").Operations(kadm.OpDescribe, kadm.OpDescribeConfigs)
-	keep := kadm.NewACLs().Allow("User:keeper").AllowHosts("*").Clusters().Operations(kadm.OpDescribe, kadm.OpDescribeConfigs)
-	for _, may := range []*kadm.ACLBuilder{see, keep} {
-		made, err := admin.CreateACLs(t.Context(), may.ResourcePatternType(kadm.ACLPatternLiteral))
-		if err != nil || slices.ContainsFunc(made, func(r kadm.CreateACLsResult) bool { return r.Err != nil }) {
-			t.Fatal(made, err)
+	topicACL := kadm.NewACLs().Allow("User:viewer", "User:keeper").AllowHosts("*").Topics("orders").Operations(kadm.OpDescribe, kadm.OpDescribeConfigs)
+	clusterACL := kadm.NewACLs().Allow("User:keeper").AllowHosts("*").Clusters().Operations(kadm.OpDescribe, kadm.OpDescribeConfigs)
+	for _, acl := range []*kadm.ACLBuilder{topicACL, clusterACL} {
+		created, err := admin.CreateACLs(t.Context(), acl.ResourcePatternType(kadm.ACLPatternLiteral))
+		if err != nil || slices.ContainsFunc(created, func(r kadm.CreateACLsResult) bool { return r.Err != nil }) {
+			t.Fatal(created, err)
 		}
 	}
 	return s
 }
 
-// kafkasim runs the command, which has to succeed without a word about the password.
-func (s *shop) kafkasim(arguments ...string) {
+// runKafkasim runs the kafkasim binary and fails the test if it exits with an error or prints the
+// password.
+func (s *securedCluster) runKafkasim(arguments ...string) {
 	s.Helper()
-	out, err := exec.CommandContext(s.Context(), s.program, arguments...).CombinedOutput()
+	out, err := exec.CommandContext(s.Context(), s.binaryPath, arguments...).CombinedOutput()
 	if s.Logf("%s", out); err != nil || strings.Contains(string(out), "hunter2") {
 		s.Fatalf("kafkasim %s: %v", strings.Join(arguments, " "), err)
 	}
 }
 
-// address is where somebody logs in.
-func (s *shop) address() string {
+// securedAddress returns the address of broker 1's authenticated listener.
+func (s *securedCluster) securedAddress() string {
 	node, _ := s.kafka.Node(1)
-	return node.Secured()
+	return node.SecuredAddress()
 }
 
-// client is one of the applications, which log in too.
-func (s *shop) client(options ...kgo.Opt) *kgo.Client {
+// newClient returns an authenticated client that acts as one of the applications.
+func (s *securedCluster) newClient(options ...kgo.Opt) *kgo.Client {
 	s.Helper()
-	as, err := login.Read("client.properties", s.config(), os.ReadFile)
+	credentials, err := login.Read("client.properties", s.adminProperties(), os.ReadFile)
 	if err != nil {
 		s.Fatal(err)
 	}
-	client, err := kgo.NewClient(append(append(as.Options(), kgo.SeedBrokers(s.address())), options...)...)
+	client, err := kgo.NewClient(append(append(credentials.Options(), kgo.SeedBrokers(s.securedAddress())), options...)...)
 	if err != nil {
 		s.Fatal(err)
 	}
 	return client
 }
 
-// use lets the applications work while something is done: 50 records a second in each topic, and three groups.
-func (s *shop) use(during func()) {
+// withTraffic calls during while 50 records/s are produced to each topic and three consumer groups
+// are running.
+func (s *securedCluster) withTraffic(during func()) {
 	s.Helper()
 	ctx, stop := context.WithCancel(s.Context())
 	var all []*kgo.Client
@@ -148,7 +153,7 @@ func (s *shop) use(during func()) {
 		name   string
 		topics []string
 	}{{"billing", []string{"orders", "payments"}}, {"billing", []string{"orders", "payments"}}, {"shipping", []string{"parcels"}}, {"reports", []string{"clicks", "audit", "invoices"}}} {
-		member := s.client(kgo.ConsumerGroup(group.name), kgo.ConsumeTopics(group.topics...))
+		member := s.newClient(kgo.ConsumerGroup(group.name), kgo.ConsumeTopics(group.topics...))
 		all = append(all, member)
 		go func() {
 			for ctx.Err() == nil {
@@ -156,18 +161,18 @@ func (s *shop) use(during func()) {
 			}
 		}()
 	}
-	writer := s.client(kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
-	all = append(all, writer)
+	producer := s.newClient(kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
+	all = append(all, producer)
 	go func() {
 		for ctx.Err() == nil {
 			for _, topic := range []string{"orders", "payments", "parcels", "clicks", "audit", "invoices"} {
-				writer.Produce(ctx, &kgo.Record{Topic: topic, Value: make([]byte, 500)}, nil)
+				producer.Produce(ctx, &kgo.Record{Topic: topic, Value: make([]byte, 500)}, nil)
 			}
 			time.Sleep(20 * time.Millisecond)
 		}
 	}()
-	admin := kadm.NewClient(writer)
-	for stable := 0; stable < 3; { // groups form in some seconds
+	admin := kadm.NewClient(producer)
+	for stable := 0; stable < 3; { // groups take a few seconds to stabilize
 		time.Sleep(200 * time.Millisecond)
 		groups, err := admin.DescribeGroups(s.Context(), "billing", "shipping", "reports")
 		if stable = 0; err == nil {
@@ -188,16 +193,17 @@ func (s *shop) use(during func()) {
 	}
 }
 
-// TestRealYourCluster does what docs/your-cluster.md says to a secured cluster of six topics and three groups: users
-// log in, one command makes a scenario of it that runs, and a leader that is killed there is replaced when that says.
+// TestRealYourCluster follows docs/your-cluster.md on a secured cluster with six topics and three
+// groups. It checks that users can log in, that one command generates a runnable scenario, and that
+// a killed leader fails over in the predicted time.
 func TestRealYourCluster(t *testing.T) {
 	e, found := imagetest.RealKafka(t)
-	s := openShop(t, cluster.Options{Engine: e, Image: found})
+	s := startSecuredCluster(t, cluster.Options{Engine: e, Image: found})
 	s.checkLogins()
-	path, config := filepath.Join(t.TempDir(), "mine.yaml"), logintest.File(t, "client.properties", s.config())
-	s.use(func() {
+	path, config := filepath.Join(t.TempDir(), "mine.yaml"), logintest.WriteTempFile(t, "client.properties", s.adminProperties())
+	s.withTraffic(func() {
 		began := time.Now()
-		s.kafkasim("init", "--from-cluster", s.address(), "--command-config", config, "--look", "3s", path)
+		s.runKafkasim("init", "--from-cluster", s.securedAddress(), "--command-config", config, "--look", "3s", path)
 		t.Logf("a scenario after %.1f s", time.Since(began).Seconds())
 	})
 	text, err := os.ReadFile(path)
@@ -207,7 +213,7 @@ func TestRealYourCluster(t *testing.T) {
 	if t.Logf("%s", text); strings.Contains(string(text), "hunter2") {
 		t.Error("it tells a password")
 	}
-	for _, want := range []string{ // what the cluster was made from
+	for _, want := range []string{ // the settings that the cluster was started with
 		`kafka: "4.3"  # by the requests that the brokers answer; metadata.version is 30, of 4.3`,
 		"    - {rack: a}\n    - {rack: b}\n    - {rack: c}\n", "controllers: 1  # dedicated ones: 101",
 		"features: {eligible_leader_replicas: true}", "    num.replica.fetchers: 2\n", "{min.insync.replicas: 2}",
@@ -217,17 +223,18 @@ func TestRealYourCluster(t *testing.T) {
 			t.Errorf("there is no %q", want)
 		}
 	}
-	s.kafkasim("run", path, "--runs", "2", "--quiet")
+	s.runKafkasim("run", path, "--runs", "2", "--quiet")
 	t.Run("a leader is killed", func(t *testing.T) {
-		effort.Long(t, "a prediction that .ci/run verifies on real Kafka")
+		effort.SkipUnlessLong(t, "a prediction that .ci/run verifies on real Kafka")
 		broken := *s
 		broken.T = t
-		broken.doesAsPredicted(text, measure.Options{Engine: e, Image: found})
+		broken.checkPrediction(text, measure.Options{Engine: e, Image: found})
 	})
 }
 
-// doesAsPredicted gives the cluster the fault that its file suggests, with the clients that the harness has.
-func (s *shop) doesAsPredicted(text []byte, o measure.Options) {
+// checkPrediction injects the fault suggested in the generated scenario, using the harness's own
+// clients, and checks that the measurement matches the simulation.
+func (s *securedCluster) checkPrediction(text []byte, o measure.Options) {
 	t := s.T
 	t.Helper()
 	broken := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}", "duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
@@ -240,22 +247,23 @@ func (s *shop) doesAsPredicted(text []byte, o measure.Options) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.release()
+	s.releaseHostLock()
 	for o.Seed = 1; ; o.Seed++ {
-		missed := s.breaks(spec, predicted, o)
+		missed := s.measureAndCompare(spec, predicted, o)
 		if missed == "" {
 			return
 		}
-		if t.Log(missed); o.Seed == 3 { // a machine that is busy with something else delays brokers too
+		if t.Log(missed); o.Seed == 3 { // retry, because load on the host also delays brokers
 			t.Fatal("three times the cluster did something else than its scenario")
 		}
 	}
 }
 
-// breaks does a scenario to the cluster, and says what lay outside of its interval.
-func (s *shop) breaks(spec *scenario.Spec, predicted *result.Set, o measure.Options) (missed string) {
+// measureAndCompare runs a scenario on the cluster and returns a description of the metrics that
+// fell outside their predicted intervals.
+func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *result.Set, o measure.Options) (missed string) {
 	s.Helper()
-	o.Cluster, o.Repetitions, o.Command, o.Version, o.Log = s.kafka, 1, []string{s.program, "client-process"}, "test", s.Output()
+	o.Cluster, o.Repetitions, o.Command, o.Version, o.Log = s.kafka, 1, []string{s.binaryPath, "client-process"}, "test", s.Output()
 	o.Grid = result.Grid{Step: time.Second, Count: 60}
 	measured, err := measure.Measure(s.Context(), spec, o)
 	if err != nil {
@@ -271,7 +279,7 @@ func (s *shop) breaks(spec *scenario.Spec, predicted *result.Set, o measure.Opti
 		if !slices.Contains([]string{"leader.failover max", "produce.stall value", "records.lost.acked value", "elections.clean value"}, r.Metric+" "+r.Column) {
 			continue
 		}
-		words := fmt.Sprintf("%s: %v, predicted %s\n", r.Metric, r.Measured, r.Interval())
+		words := fmt.Sprintf("%s: %v, predicted %s\n", r.Metric, r.Measured, r.FormatInterval())
 		s.Log(words)
 		if seen++; r.Missed > 0 {
 			missed += words

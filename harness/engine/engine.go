@@ -1,5 +1,5 @@
-// Package engine finds the container engine that testcontainers works with, and says
-// in sentences what is wrong when there is none, or one that cannot run Kafka.
+// Package engine connects to the container engine that testcontainers uses. It returns clear errors
+// if there is no engine or if the engine cannot run Kafka.
 package engine
 
 import (
@@ -21,47 +21,49 @@ import (
 	"github.com/testcontainers/testcontainers-go/log"
 )
 
-// An Engine is one that answers and can run Linux containers: testcontainers makes
-// them, and hands out the engine's client for what it has no word for.
+// An Engine is a connection to a container engine that can run Linux containers. Containers are
+// created through testcontainers, which also provides the engine's API client for all other
+// operations.
 type Engine struct {
 	*testcontainers.DockerProvider
 
 	CPUs int
 }
 
-// Connect finds the engine that DOCKER_HOST names, else the local one, else whatever
-// testcontainers finds: one without root, or the one of its properties file. What
-// testcontainers says goes to words. The error is a sentence: there is no engine, it is too
-// old, or it runs no Linux containers.
-func Connect(ctx context.Context, words io.Writer) (*Engine, error) {
+// Connect connects to the engine named by DOCKER_HOST, or else to the local engine, or else to one
+// that testcontainers discovers, such as a rootless engine or the one in its properties file. Log
+// messages from testcontainers are written to out. The error explains whether the engine is
+// missing, too old or unable to run Linux containers.
+func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	docker, err := client.New(client.FromEnv)
 	if err != nil {
 		return nil, fmt.Errorf("DOCKER_HOST=%s does not name a container engine: %w", os.Getenv("DOCKER_HOST"), err)
 	}
 	defer func() { _ = docker.Close() }()
-	_, missing := look(ctx, docker)
-	if missing != nil && (os.Getenv("DOCKER_HOST") != "" || !client.IsErrConnectionFailed(missing)) {
-		return nil, missing
+	_, checkErr := checkEngine(ctx, docker)
+	if checkErr != nil && (os.Getenv("DOCKER_HOST") != "" || !client.IsErrConnectionFailed(checkErr)) {
+		return nil, checkErr
 	}
-	if missing == nil { // else there is nobody yet to ask for the reaper's image
-		if err := settleReaper(ctx, docker, words); err != nil {
+	if checkErr == nil { // the reaper's image can be checked only if an engine responded
+		if err := disableReaperIfUnavailable(ctx, docker, out); err != nil {
 			return nil, err
 		}
 	}
-	log.SetDefault(logger{words})
-	provider, err := testcontainers.NewDockerProvider(testcontainers.WithLogger(logger{words}))
+	log.SetDefault(logger{out})
+	provider, err := testcontainers.NewDockerProvider(testcontainers.WithLogger(logger{out}))
 	if err != nil {
-		return nil, cmp.Or(missing, Explain(err))
+		return nil, cmp.Or(checkErr, Explain(err))
 	}
-	cpus, err := look(ctx, provider.Client())
+	cpus, err := checkEngine(ctx, provider.Client())
 	if err != nil {
 		return nil, err
 	}
-	return &Engine{provider, cpus}, holdReaper(ctx, provider)
+	return &Engine{provider, cpus}, startReaper(ctx, provider)
 }
 
-// look asks the engine who it is, and how many processors it has.
-func look(ctx context.Context, docker client.APIClient) (cpus int, err error) {
+// checkEngine verifies that the engine is recent enough and runs Linux containers, and returns its
+// number of CPUs.
+func checkEngine(ctx context.Context, docker client.APIClient) (cpus int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	ping, err := docker.Ping(ctx, client.PingOptions{NegotiateAPIVersion: true})
@@ -74,29 +76,29 @@ func look(ctx context.Context, docker client.APIClient) (cpus int, err error) {
 	if ping.OSType != "" && ping.OSType != "linux" {
 		return 0, fmt.Errorf("the container engine runs %s containers; Linux containers are needed", ping.OSType)
 	}
-	answer, err := docker.Info(ctx, client.InfoOptions{})
-	return answer.Info.NCPU, Explain(err)
+	info, err := docker.Info(ctx, client.InfoOptions{})
+	return info.Info.NCPU, Explain(err)
 }
 
-// Image is what the engine knows of an image, which is pulled when it is not there, with what
-// docker login has left for its registry.
-func Image(ctx context.Context, docker client.APIClient, name string) (client.ImageInspectResult, error) {
-	return image(ctx, docker, name, func() string {
-		_, login, err := testcontainers.DockerImageAuth(ctx, name)
+// EnsureImage returns the engine's information about an image. If the image is missing, it is
+// pulled with the credentials that docker login stored for its registry.
+func EnsureImage(ctx context.Context, docker client.APIClient, name string) (client.ImageInspectResult, error) {
+	return inspectOrPullImage(ctx, docker, name, func() string {
+		_, auth, err := testcontainers.DockerImageAuth(ctx, name)
 		if err != nil {
-			return "" // there is none, as for most
+			return "" // no stored credentials, which is the usual case
 		}
-		encoded, _ := authconfig.Encode(login) // it is plain text
+		encoded, _ := authconfig.Encode(auth) // encoding plain strings cannot fail
 		return encoded
 	})
 }
 
-func image(ctx context.Context, docker client.APIClient, name string, login func() string) (client.ImageInspectResult, error) {
+func inspectOrPullImage(ctx context.Context, docker client.APIClient, name string, registryAuth func() string) (client.ImageInspectResult, error) {
 	found, err := docker.ImageInspect(ctx, name)
 	if !errdefs.IsNotFound(err) {
 		return found, Explain(err)
 	}
-	pull, err := docker.ImagePull(ctx, name, client.ImagePullOptions{RegistryAuth: login()})
+	pull, err := docker.ImagePull(ctx, name, client.ImagePullOptions{RegistryAuth: registryAuth()})
 	if err != nil {
 		return found, Explain(err)
 	}
@@ -107,13 +109,13 @@ func image(ctx context.Context, docker client.APIClient, name string, login func
 	return found, Explain(err)
 }
 
-// A logger writes down what testcontainers says, but for the steps in the life of each
-// container, of which a cluster has dozens. They begin with a picture.
-type logger struct{ words io.Writer }
+// A logger writes testcontainers' log messages to out. It omits the container lifecycle messages,
+// which start with an emoji, because a cluster produces dozens of them.
+type logger struct{ out io.Writer }
 
-// Printf is testcontainers' log.Logger.
+// Printf implements testcontainers' log.Logger.
 func (l logger) Printf(format string, args ...any) {
 	if first, _ := utf8.DecodeRuneInString(format); first <= unicode.MaxASCII {
-		_, _ = fmt.Fprintln(l.words, strings.TrimSpace(fmt.Sprintf(format, args...)))
+		_, _ = fmt.Fprintln(l.out, strings.TrimSpace(fmt.Sprintf(format, args...)))
 	}
 }

@@ -16,8 +16,9 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 )
 
-// answering is an engine that says what an answer per path tells it to.
-func answering(t *testing.T, headers map[string]string, info string) {
+// startFakeEngine starts a fake container engine that has no images and responds with the given
+// headers and /info body. It points DOCKER_HOST at the fake.
+func startFakeEngine(t *testing.T, headers map[string]string, info string) {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for name, value := range headers {
@@ -36,7 +37,7 @@ func answering(t *testing.T, headers map[string]string, info string) {
 	t.Setenv("DOCKER_HOST", "tcp://"+server.Listener.Addr().String())
 }
 
-func TestConnectSaysWhatIsWrong(t *testing.T) {
+func TestConnectExplainsUnusableEngine(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		headers map[string]string
@@ -46,7 +47,7 @@ func TestConnectSaysWhatIsWrong(t *testing.T) {
 		{"Windows", map[string]string{"Api-Version": "1.41", "Ostype": "windows"}, "the container engine runs windows containers; Linux containers are needed"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			answering(t, c.headers, "{}")
+			startFakeEngine(t, c.headers, "{}")
 			_, err := Connect(t.Context(), io.Discard)
 			if err == nil || err.Error() != c.want {
 				t.Errorf("got %v, want %q", err, c.want)
@@ -69,12 +70,13 @@ func TestConnectSaysWhatIsWrong(t *testing.T) {
 	})
 }
 
-// TestConnectWithoutAReaper meets an engine that has no image and can pull none.
-func TestConnectWithoutAReaper(t *testing.T) {
+// TestConnectDisablesReaperWithoutImage connects to an engine that has no images and cannot pull
+// any.
+func TestConnectDisablesReaperWithoutImage(t *testing.T) {
 	t.Setenv("TESTCONTAINERS_RYUK_DISABLED", "")
-	answering(t, map[string]string{"Api-Version": "1.41", "Ostype": "linux"}, `{"ServerVersion": "20.10.24", "NCPU": 2}`)
-	var words strings.Builder
-	e, err := Connect(t.Context(), &words)
+	startFakeEngine(t, map[string]string{"Api-Version": "1.41", "Ostype": "linux"}, `{"ServerVersion": "20.10.24", "NCPU": 2}`)
+	var output strings.Builder
+	e, err := Connect(t.Context(), &output)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,19 +84,20 @@ func TestConnectWithoutAReaper(t *testing.T) {
 	if e.CPUs != 2 || !e.Config().RyukDisabled {
 		t.Errorf("%d processors, want 2; the reaper is off: %v", e.CPUs, e.Config().RyukDisabled)
 	}
-	said := words.String()
-	if strings.Count(said, "without a reaper, whose image testcontainers/ryuk:") != 1 || !strings.Contains(said, "Server Version: 20.10.24") {
-		t.Errorf("it is not said once that there is no reaper, or testcontainers' words are missing:\n%s", said)
+	logged := output.String()
+	if strings.Count(logged, "without a reaper, whose image testcontainers/ryuk:") != 1 || !strings.Contains(logged, "Server Version: 20.10.24") {
+		t.Errorf("it is not said once that there is no reaper, or testcontainers' words are missing:\n%s", logged)
 	}
 	e.Logger.Printf("✅ Container created: %s", "1234")
 	e.Logger.Printf("Failed to pull image: %s, will retry", "1234")
-	if more := strings.TrimPrefix(words.String(), said); more != "Failed to pull image: 1234, will retry\n" {
+	if more := strings.TrimPrefix(output.String(), logged); more != "Failed to pull image: 1234, will retry\n" {
 		t.Errorf("of a container's steps and of what went wrong this is said: %q", more)
 	}
 }
 
-// TestImagesOfPrivateRegistries are pulled with what docker login has left.
-func TestImagesOfPrivateRegistries(t *testing.T) {
+// TestPrivateImageIsPulledWithCredentials checks that a pull sends the credentials that docker
+// login stored for the registry.
+func TestPrivateImageIsPulledWithCredentials(t *testing.T) {
 	t.Setenv("DOCKER_AUTH_CONFIG", `{"auths": {"registry.example": {"username": "me", "password": "mine", "auth": "bWU6bWluZQ=="}}}`)
 	var login string
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -109,7 +112,7 @@ func TestImagesOfPrivateRegistries(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = docker.Close() }()
-	if _, err := Image(t.Context(), docker, "registry.example/kafka:1"); err == nil {
+	if _, err := EnsureImage(t.Context(), docker, "registry.example/kafka:1"); err == nil {
 		t.Error("there is no such image, and yet it was found")
 	}
 	if sent, err := authconfig.Decode(login); err != nil || sent.Username != "me" || sent.Password != "mine" {
@@ -117,19 +120,19 @@ func TestImagesOfPrivateRegistries(t *testing.T) {
 	}
 }
 
-func TestReaperIsReachedFromHereOnly(t *testing.T) {
+func TestReaperPortIsBoundToEngineHost(t *testing.T) {
 	t.Parallel()
 	plain := testcontainers.ContainerRequest{ExposedPorts: []string{"8080/tcp"}, HostConfigModifier: func(host *container.HostConfig) { host.AutoRemove = true }}
 	for engine, want := range map[string]string{"localhost": "127.0.0.1", "172.17.0.1": "172.17.0.1", "far.example": "invalid IP"} {
 		var host container.HostConfig
-		publishedAt(engine, plain).HostConfigModifier(&host)
+		withPortsBoundTo(engine, plain).HostConfigModifier(&host)
 		if got := fmt.Sprint(host.AutoRemove, host.PortBindings); got != "true map[8080/tcp:[{"+want+" }]]" {
 			t.Errorf("the reaper of an engine at %s runs with %s", engine, got)
 		}
 	}
 }
 
-func TestExplainKeepsTheCause(t *testing.T) {
+func TestExplainWrapsOriginalError(t *testing.T) {
 	t.Parallel()
 	if err := Explain(nil); err != nil {
 		t.Errorf("nothing is wrong, and yet %v", err)

@@ -9,9 +9,8 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// Explain turns what the engine answered into a sentence that says what is wrong
-// and what would help, where the cause is one that is known; the engine's own
-// words follow. Any other error, nil included, is returned as it is.
+// Explain wraps a container engine error that has a known cause with a description of the problem
+// and how to fix it. All other errors, and nil, are returned unchanged.
 func Explain(err error) error {
 	if err == nil {
 		return nil
@@ -34,9 +33,9 @@ func Explain(err error) error {
 	return err
 }
 
-// SubnetTaken reports whether err says that the addresses of a network to be made
-// overlap with those of another.
-func SubnetTaken(err error) bool {
+// IsSubnetConflict reports whether err means that a new network's subnet overlaps that of an
+// existing network.
+func IsSubnetConflict(err error) bool {
 	if err == nil {
 		return false
 	}

@@ -14,51 +14,54 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 )
 
-// settleReaper turns testcontainers' reaper off where its image cannot be had: else no
-// container would start. It must know before testcontainers first reads its settings.
-func settleReaper(ctx context.Context, docker client.APIClient, words io.Writer) error {
-	const off = "TESTCONTAINERS_RYUK_DISABLED"
-	if os.Getenv(off) != "" {
+// disableReaperIfUnavailable turns off testcontainers' reaper (Ryuk) if its image cannot be pulled,
+// because no container would start otherwise. It must run before testcontainers first reads its
+// configuration.
+func disableReaperIfUnavailable(ctx context.Context, docker client.APIClient, out io.Writer) error {
+	const disableVar = "TESTCONTAINERS_RYUK_DISABLED"
+	if os.Getenv(disableVar) != "" {
 		return nil
 	}
 	name := path.Join(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage) //nolint:staticcheck // its name is nowhere else
-	public := func() string { return "" }                                                                   // who looks for a login reads testcontainers' settings
-	if _, err := image(ctx, docker, name, public); err == nil || ctx.Err() != nil {
+	noAuth := func() string { return "" }                                                                   // looking up credentials would load testcontainers' configuration too early
+	if _, err := inspectOrPullImage(ctx, docker, name, noAuth); err == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	_, _ = fmt.Fprintf(words, "without a reaper, whose image %s cannot be had: what a killed run leaves behind, the next one removes\n", name)
-	return os.Setenv(off, "true")
+	_, _ = fmt.Fprintf(out, "without a reaper, whose image %s cannot be had: what a killed run leaves behind, the next one removes\n", name)
+	return os.Setenv(disableVar, "true")
 }
 
-// holdReaper starts the reaper, which removes what this process has left when it is gone,
-// and keeps it until then: started by the first container, it would end with the last.
-func holdReaper(ctx context.Context, provider *testcontainers.DockerProvider) error {
+// startReaper starts the reaper, which removes this process's resources after it exits, and stays
+// connected to it until then. If the first container started the reaper instead, it would stop with
+// the last container.
+func startReaper(ctx context.Context, provider *testcontainers.DockerProvider) error {
 	if provider.Config().RyukDisabled {
 		return nil
 	}
-	reaper, err := testcontainers.NewReaper(ctx, testcontainers.SessionID(), guarded{provider}, "") //nolint:staticcheck // nothing else starts one whose port is not everybody's
+	reaper, err := testcontainers.NewReaper(ctx, testcontainers.SessionID(), restrictedPortProvider{provider}, "") //nolint:staticcheck // nothing else starts one whose port is not everybody's
 	if err == nil {
 		_, err = reaper.Connect()
 	}
 	return Explain(err)
 }
 
-// guarded publishes the reaper's port only where testcontainers looks for it, which is on
-// this machine if the engine is: a reaper removes whatever it is told to.
-type guarded struct{ *testcontainers.DockerProvider }
+// restrictedPortProvider publishes the reaper's port only on the address that testcontainers
+// connects to, which is the loopback address for a local engine. This matters because the reaper
+// removes whatever any client asks it to.
+type restrictedPortProvider struct{ *testcontainers.DockerProvider }
 
-// RunContainer is what the reaper is started with.
-func (g guarded) RunContainer(ctx context.Context, request testcontainers.ContainerRequest) (testcontainers.Container, error) {
+// RunContainer starts the reaper's container with its ports bound to the engine host's address.
+func (g restrictedPortProvider) RunContainer(ctx context.Context, request testcontainers.ContainerRequest) (testcontainers.Container, error) {
 	host, err := g.DaemonHost(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return g.DockerProvider.RunContainer(ctx, publishedAt(host, request))
+	return g.DockerProvider.RunContainer(ctx, withPortsBoundTo(host, request))
 }
 
-// publishedAt is request with its ports published at an address of the engine's machine:
-// at any, if host is a name.
-func publishedAt(host string, request testcontainers.ContainerRequest) testcontainers.ContainerRequest {
+// withPortsBoundTo returns request with its exposed ports published on the IP address host. If host
+// is a name other than localhost, they are published on all addresses.
+func withPortsBoundTo(host string, request testcontainers.ContainerRequest) testcontainers.ContainerRequest {
 	if host == "localhost" {
 		host = "127.0.0.1"
 	}

@@ -9,34 +9,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// clients does a fault to client processes.
-func (e *Executor) clients(i int, f *scenario.Fault) (healer, error) {
-	var hit []Process
+// injectClientFault applies a fault to the running client processes that it targets.
+func (e *Executor) injectClientFault(i int, f *scenario.Fault) (healFunc, error) {
+	var affected []Process
 	var first time.Time
-	for _, name := range e.clientsOf(&f.Target) {
-		p, err := e.site.Client(name)
+	for _, ref := range e.targetClients(&f.Target) {
+		p, err := e.testbed.ClientProcess(ref)
 		if err != nil {
 			return nil, err
 		}
 		if !p.Running() {
 			continue
 		}
-		at, err := breakClient(p, f)
+		at, err := applyClientFault(p, f)
 		if err != nil {
 			return nil, err
 		}
 		if first.IsZero() {
 			first = at
 		}
-		hit = append(hit, p)
+		affected = append(affected, p)
 	}
-	if len(hit) == 0 {
-		e.skip(i, "its target is down already")
+	if len(affected) == 0 {
+		e.recordSkipped(i, "its target is down already")
 		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
 	}
-	e.happened(i, first, nil)
+	e.recordInjected(i, first, nil)
 	return func(context.Context) (last time.Time, err error) {
-		for _, p := range hit {
+		for _, p := range affected {
 			if last, err = healClient(p, f.Kind); err != nil {
 				return last, err
 			}
@@ -45,36 +45,37 @@ func (e *Executor) clients(i int, f *scenario.Fault) (healer, error) {
 	}, nil
 }
 
-// clientsOf are the client processes that a target names; the instances of a
-// producer are one process.
-func (e *Executor) clientsOf(t *scenario.Target) (names []Client) {
+// targetClients returns the client processes that a target selects. All instances of a producer
+// share one process.
+func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 	if t.Kind == scenario.TargetProducer {
-		return []Client{{Producer: true, Index: t.Producer}}
+		return []ClientRef{{IsProducer: true, Index: t.Producer}}
 	}
 	if t.Kind == scenario.TargetService {
-		return e.instancesOf(t)
+		return e.targetInstances(t)
 	}
-	one := t.Kind == scenario.TargetMember
+	oneGroup := t.Kind == scenario.TargetMember
 	for g := range e.spec.Groups {
 		for m := range e.spec.Groups[g].Members {
-			if !one || g == t.Group && (t.Node == 0 || t.Node == m+1) {
-				names = append(names, Client{Index: g, Member: m + 1})
+			if !oneGroup || g == t.Group && (t.Node == 0 || t.Node == m+1) {
+				refs = append(refs, ClientRef{Index: g, Member: m + 1})
 			}
 		}
 	}
-	return names
+	return refs
 }
 
-// deploy restarts the pods of a group one after the other. The pause begins when all consumers of a
-// pod have joined again. Each consumer is a process of its own.
-func (e *Executor) deploy(ctx context.Context, i int, f *scenario.Fault) error {
-	for k, names := range slices.Collect(slices.Chunk(e.clientsOf(&f.Target), e.spec.Groups[f.Target.Group].PerPod())) {
-		pod, at, err := e.stopPod(names)
+// rollingRestartConsumers restarts the pods of a consumer group one at a time. The pause between
+// pods starts once all consumers of the restarted pod have rejoined. Each consumer is a separate
+// process.
+func (e *Executor) rollingRestartConsumers(ctx context.Context, i int, f *scenario.Fault) error {
+	for k, refs := range slices.Collect(slices.Chunk(e.targetClients(&f.Target), e.spec.Groups[f.Target.Group].ConsumersPerPod())) {
+		pod, at, err := e.stopPod(refs)
 		if err != nil {
 			return err
 		}
 		if k == 0 {
-			e.happened(i, at, nil)
+			e.recordInjected(i, at, nil)
 		}
 		stopped := func() (bool, error) { return !slices.ContainsFunc(pod, Process.Running), nil }
 		if !e.await(ctx, stopped) || !SleepUntil(ctx, time.Now().Add(f.Duration)) {
@@ -85,7 +86,7 @@ func (e *Executor) deploy(ctx context.Context, i int, f *scenario.Fault) error {
 			if err != nil {
 				return err
 			}
-			e.note(i, func(a *Applied) { a.Healed = at })
+			e.updateOutcome(i, func(a *Outcome) { a.HealedAt = at })
 		}
 		joined := func() (bool, error) {
 			return !slices.ContainsFunc(pod, func(p Process) bool { return !p.Joined() && p.Running() }), nil
@@ -97,10 +98,11 @@ func (e *Executor) deploy(ctx context.Context, i int, f *scenario.Fault) error {
 	return nil
 }
 
-// stopPod asks the consumers of a pod to leave, and returns them and the time of the first request.
-func (e *Executor) stopPod(names []Client) (pod []Process, first time.Time, err error) {
-	for _, name := range names {
-		p, err := e.site.Client(name)
+// stopPod asks the consumers of a pod to shut down. It returns their processes and the time of the
+// first request.
+func (e *Executor) stopPod(refs []ClientRef) (pod []Process, first time.Time, err error) {
+	for _, ref := range refs {
+		p, err := e.testbed.ClientProcess(ref)
 		if err != nil {
 			return nil, first, err
 		}
@@ -115,7 +117,7 @@ func (e *Executor) stopPod(names []Client) (pod []Process, first time.Time, err 
 	return pod, first, nil
 }
 
-func breakClient(p Process, f *scenario.Fault) (time.Time, error) {
+func applyClientFault(p Process, f *scenario.Fault) (time.Time, error) {
 	switch f.Kind { //nolint:exhaustive // begin sends no other kind here
 	case scenario.ConsumerCrash, scenario.ProducerCrash, scenario.ServiceCrash:
 		return p.Kill()
@@ -124,7 +126,7 @@ func breakClient(p Process, f *scenario.Fault) (time.Time, error) {
 	case scenario.ConsumerStop:
 		return p.Leave()
 	case scenario.SlowDownstream:
-		return p.Slow(f.Factor)
+		return p.SetSlowdown(f.Factor)
 	default:
 		return time.Time{}, fmt.Errorf("%s is no fault of a client", f.Kind)
 	}
@@ -135,7 +137,7 @@ func healClient(p Process, kind scenario.FaultKind) (time.Time, error) {
 	case scenario.ConsumerPause:
 		return p.Resume()
 	case scenario.SlowDownstream:
-		return p.Slow(1)
+		return p.SetSlowdown(1)
 	default:
 		return p.Start()
 	}

@@ -16,146 +16,152 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A fakeSite is three brokers and a controller that write down what is done to
-// them, and when.
-type fakeSite struct {
+// A fakeTestbed is a cluster of three brokers and one controller that records each action and its
+// time.
+type fakeTestbed struct {
 	fault.Admin
-	zero   time.Time
-	mutex  sync.Mutex
-	story  []string
-	leader int
-	client fakeProcess
+	startTime time.Time
+	mutex     sync.Mutex
+	actions   []string
+	leader    int
+	client    fakeProcess
 }
 
-func (s *fakeSite) did(format string, args ...any) (time.Time, error) {
+func (s *fakeTestbed) recordAction(format string, args ...any) (time.Time, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	now := time.Now()
-	s.story = append(s.story, fmt.Sprintf("%s ", now.Sub(s.zero))+fmt.Sprintf(format, args...))
+	s.actions = append(s.actions, fmt.Sprintf("%s ", now.Sub(s.startTime))+fmt.Sprintf(format, args...))
 	return now, nil
 }
 
-func (s *fakeSite) Brokers() []int     { return []int{1, 2, 3} }
-func (s *fakeSite) Controllers() []int { return []int{101} }
+func (s *fakeTestbed) Brokers() []int     { return []int{1, 2, 3} }
+func (s *fakeTestbed) Controllers() []int { return []int{101} }
 
-func (s *fakeSite) Leader(context.Context, int, int) (int, []int, error) {
+func (s *fakeTestbed) Leader(context.Context, int, int) (int, []int, error) {
 	return s.leader, []int{1, 2, 3}, nil
 }
-func (s *fakeSite) ActiveController(context.Context) (int, error) { return 101, nil }
-func (s *fakeSite) Kill(_ context.Context, n int) (time.Time, error) {
-	return s.did("kill %d", n)
+func (s *fakeTestbed) ActiveController(context.Context) (int, error) { return 101, nil }
+func (s *fakeTestbed) Kill(_ context.Context, n int) (time.Time, error) {
+	return s.recordAction("kill %d", n)
 }
 
-func (s *fakeSite) Terminate(_ context.Context, n int) (time.Time, error) {
-	return s.did("terminate %d", n)
+func (s *fakeTestbed) Terminate(_ context.Context, n int) (time.Time, error) {
+	return s.recordAction("terminate %d", n)
 }
 
-// Exited takes the two seconds of a controlled shutdown.
-func (s *fakeSite) Exited(_ context.Context, n int) (time.Time, error) {
+// WaitForExit takes two seconds to simulate a controlled shutdown.
+func (s *fakeTestbed) WaitForExit(_ context.Context, n int) (time.Time, error) {
 	time.Sleep(2 * time.Second)
-	return s.did("%d has ended", n)
+	return s.recordAction("%d has ended", n)
 }
 
-func (s *fakeSite) Start(_ context.Context, n int) (time.Time, error) {
-	return s.did("start %d", n)
+func (s *fakeTestbed) Start(_ context.Context, n int) (time.Time, error) {
+	return s.recordAction("start %d", n)
 }
 
-func (s *fakeSite) Pause(_ context.Context, n int) (time.Time, error) {
-	return s.did("pause %d", n)
+func (s *fakeTestbed) Pause(_ context.Context, n int) (time.Time, error) {
+	return s.recordAction("pause %d", n)
 }
 
-func (s *fakeSite) Resume(_ context.Context, n int) (time.Time, error) {
-	return s.did("resume %d", n)
+func (s *fakeTestbed) Resume(_ context.Context, n int) (time.Time, error) {
+	return s.recordAction("resume %d", n)
 }
 
-func (s *fakeSite) LoseData(_ context.Context, n int) error {
-	_, err := s.did("destroy the data of %d", n)
+func (s *fakeTestbed) DeleteData(_ context.Context, n int) error {
+	_, err := s.recordAction("destroy the data of %d", n)
 	return err
 }
-func (s *fakeSite) Serving(context.Context, int) (bool, error) { return true, nil }
+func (s *fakeTestbed) IsServing(context.Context, int) (bool, error) { return true, nil }
 
-func (s *fakeSite) Cut(_ context.Context, a, b []fault.Party) (fault.Trouble, error) {
-	at, err := s.did("cut %v from %v", a, b)
-	return &fakeTrouble{s, at}, err
+func (s *fakeTestbed) BlockTraffic(_ context.Context, a, b []fault.Endpoint) (fault.NetworkFault, error) {
+	at, err := s.recordAction("cut %v from %v", a, b)
+	return &fakeNetworkFault{s, at}, err
 }
 
-func (s *fakeSite) Lose(_ context.Context, a, b []fault.Party, loss float64) (fault.Trouble, error) {
-	at, err := s.did("lose %v between %v and %v", loss, a, b)
-	return &fakeTrouble{s, at}, err
+func (s *fakeTestbed) DropPackets(_ context.Context, a, b []fault.Endpoint, loss float64) (fault.NetworkFault, error) {
+	at, err := s.recordAction("lose %v between %v and %v", loss, a, b)
+	return &fakeNetworkFault{s, at}, err
 }
 
-func (s *fakeSite) Delay(_ context.Context, a, b []fault.Party, delay, jitter time.Duration) (fault.Trouble, error) {
-	at, err := s.did("delay by %s ± %s between %v and %v", delay, jitter, a, b)
-	return &fakeTrouble{s, at}, err
+func (s *fakeTestbed) DelayPackets(_ context.Context, a, b []fault.Endpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
+	at, err := s.recordAction("delay by %s ± %s between %v and %v", delay, jitter, a, b)
+	return &fakeNetworkFault{s, at}, err
 }
 
-func (s *fakeSite) SetTopic(_ context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
-	return s.did("set %v of topic %d", values, topic)
+func (s *fakeTestbed) AlterTopicConfig(_ context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
+	return s.recordAction("set %v of topic %d", values, topic)
 }
 
-func (s *fakeSite) Client(c fault.Client) (fault.Process, error) {
-	if c.Service {
-		return &fakeProcess{site: s, name: c}, nil
+func (s *fakeTestbed) ClientProcess(c fault.ClientRef) (fault.Process, error) {
+	if c.IsService {
+		return &fakeProcess{testbed: s, ref: c}, nil
 	}
-	s.client.site, s.client.name = s, c
+	s.client.testbed, s.client.ref = s, c
 	return &s.client, nil
 }
 
-type fakeTrouble struct {
-	site *fakeSite
-	at   time.Time
+type fakeNetworkFault struct {
+	testbed *fakeTestbed
+	at      time.Time
 }
 
-func (t *fakeTrouble) Since() time.Time                        { return t.at }
-func (t *fakeTrouble) Heal(context.Context) (time.Time, error) { return t.site.did("heal the network") }
+func (t *fakeNetworkFault) Since() time.Time { return t.at }
+func (t *fakeNetworkFault) Heal(context.Context) (time.Time, error) {
+	return t.testbed.recordAction("heal the network")
+}
 
 type fakeProcess struct {
-	site *fakeSite
-	name fault.Client
-	dead bool
-	born time.Time
+	testbed   *fakeTestbed
+	ref       fault.ClientRef
+	dead      bool
+	startedAt time.Time
 }
 
 func (p *fakeProcess) Running() bool { return !p.dead }
 
-// Joined takes a member 3 s.
-func (p *fakeProcess) Joined() bool { return time.Since(p.born) >= 3*time.Second }
+// Joined reports true from 3 s after the member started.
+func (p *fakeProcess) Joined() bool { return time.Since(p.startedAt) >= 3*time.Second }
 
 func (p *fakeProcess) Kill() (time.Time, error) {
 	p.dead = true
-	return p.site.did("kill client %s", p)
+	return p.testbed.recordAction("kill client %s", p)
 }
-func (p *fakeProcess) Pause() (time.Time, error)  { return p.site.did("pause client %s", p) }
-func (p *fakeProcess) Resume() (time.Time, error) { return p.site.did("resume client %s", p) }
+
+func (p *fakeProcess) Pause() (time.Time, error) { return p.testbed.recordAction("pause client %s", p) }
+
+func (p *fakeProcess) Resume() (time.Time, error) {
+	return p.testbed.recordAction("resume client %s", p)
+}
 
 func (p *fakeProcess) Leave() (time.Time, error) {
 	p.dead = true
-	return p.site.did("stop client %s", p)
+	return p.testbed.recordAction("stop client %s", p)
 }
 
 func (p *fakeProcess) Start() (time.Time, error) {
-	p.dead, p.born = false, time.Now()
-	return p.site.did("start client %s", p)
+	p.dead, p.startedAt = false, time.Now()
+	return p.testbed.recordAction("start client %s", p)
 }
 
-func (p *fakeProcess) Slow(f float64) (time.Time, error) {
-	return p.site.did("slow client %s by %v", p, f)
+func (p *fakeProcess) SetSlowdown(f float64) (time.Time, error) {
+	return p.testbed.recordAction("slow client %s by %v", p, f)
 }
 
-func (p *fakeProcess) Trouble(t service.Trouble) error {
-	_, err := p.site.did("client %s is %v times as slow, with %v errors", p, max(1, t.Slow), t.Errors)
+func (p *fakeProcess) SetServiceFault(t service.Degradation) error {
+	_, err := p.testbed.recordAction("client %s is %v times as slow, with %v errors", p, max(1, t.Slow), t.Errors)
 	return err
 }
 
 func (p *fakeProcess) String() string {
-	if p.name.Service {
-		return fmt.Sprintf("{instance %d}", p.name.Member)
+	if p.ref.IsService {
+		return fmt.Sprintf("{instance %d}", p.ref.Member)
 	}
-	return fmt.Sprintf("{member %d}", p.name.Member)
+	return fmt.Sprintf("{member %d}", p.ref.Member)
 }
 
-// parse makes a scenario with these faults.
-func parse(t *testing.T, faults string) *scenario.Spec {
+// specWithFaults returns a small scenario with the given YAML list of faults.
+func specWithFaults(t *testing.T, faults string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
 duration: 60 s
@@ -176,27 +182,28 @@ faults:
 	return spec
 }
 
-// do runs faults for two minutes, then undoes what stands, and returns the story.
-func do(t *testing.T, site *fakeSite, faults string) (story []string, applied []fault.Applied) {
+// runFaults runs the faults for up to two minutes, restores the cluster, and returns the recorded
+// actions and outcomes.
+func runFaults(t *testing.T, testbed *fakeTestbed, faults string) (actions []string, outcomes []fault.Outcome) {
 	t.Helper()
-	spec := parse(t, faults)
+	spec := specWithFaults(t, faults)
 	synctest.Test(t, func(t *testing.T) {
-		site.zero = time.Now()
-		e := fault.New(spec, site, site.zero, func(n int) int { return n - 1 }, &strings.Builder{})
+		testbed.startTime = time.Now()
+		e := fault.New(spec, testbed, testbed.startTime, func(n int) int { return n - 1 }, &strings.Builder{})
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		if err := e.Run(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if err := e.Finish(t.Context()); err != nil {
+		if err := e.RestoreCluster(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		applied = e.Applied()
+		outcomes = e.Outcomes()
 	})
-	return site.story, applied
+	return testbed.actions, outcomes
 }
 
-func TestStories(t *testing.T) {
+func TestFaultsProduceExpectedActions(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, faults string
@@ -290,69 +297,69 @@ func TestStories(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			story, _ := do(t, &fakeSite{leader: 2}, c.faults)
-			if !slices.Equal(story, c.want) {
-				t.Errorf("got\n  %s\nwant\n  %s", strings.Join(story, "\n  "), strings.Join(c.want, "\n  "))
+			actions, _ := runFaults(t, &fakeTestbed{leader: 2}, c.faults)
+			if !slices.Equal(actions, c.want) {
+				t.Errorf("got\n  %s\nwant\n  %s", strings.Join(actions, "\n  "), strings.Join(c.want, "\n  "))
 			}
 		})
 	}
 }
 
-func TestMomentsAreTheTrueOnes(t *testing.T) {
+func TestOutcomesRecordActualTimes(t *testing.T) {
 	t.Parallel()
-	site := &fakeSite{leader: 2}
-	_, applied := do(t, site, "  - {at: 10 s, kind: broker_stop, target: leader of events-0, duration: 1 s}\n  - {at: 11 s, kind: broker_stop, target: broker 2}")
-	first, second := applied[0], applied[1]
-	if got := first.At.Sub(site.zero); got != 10*time.Second || !slices.Equal(first.Brokers, []int{2}) {
+	testbed := &fakeTestbed{leader: 2}
+	_, outcomes := runFaults(t, testbed, "  - {at: 10 s, kind: broker_stop, target: leader of events-0, duration: 1 s}\n  - {at: 11 s, kind: broker_stop, target: broker 2}")
+	first, second := outcomes[0], outcomes[1]
+	if got := first.At.Sub(testbed.startTime); got != 10*time.Second || !slices.Equal(first.Brokers, []int{2}) {
 		t.Errorf("the stop took effect at %s on %v", got, first.Brokers)
 	}
-	if got := first.Healed.Sub(site.zero); got != 12*time.Second {
+	if got := first.HealedAt.Sub(testbed.startTime); got != 12*time.Second {
 		t.Errorf("the broker was back at %s, want 12s: it takes two to stop", got)
 	}
-	if second.Skipped != "its target is down already" || !second.At.IsZero() {
+	if second.SkipReason != "its target is down already" || !second.At.IsZero() {
 		t.Errorf("the second stop: %+v", second)
 	}
-	site = &fakeSite{leader: 2}
-	_, applied = do(t, site, "  - {at: 1 s, kind: rolling_restart, target: each, duration: 1 s, pause: 5 s}")
-	var asked []time.Duration
-	for _, at := range applied[0].Asked {
-		asked = append(asked, at.Sub(site.zero))
+	testbed = &fakeTestbed{leader: 2}
+	_, outcomes = runFaults(t, testbed, "  - {at: 1 s, kind: rolling_restart, target: each, duration: 1 s, pause: 5 s}")
+	var stopTimes []time.Duration
+	for _, at := range outcomes[0].StopRequestedAt {
+		stopTimes = append(stopTimes, at.Sub(testbed.startTime))
 	}
-	if !slices.Equal(asked, []time.Duration{time.Second, 9 * time.Second, 17 * time.Second}) {
-		t.Errorf("the brokers of a rolling restart were asked to stop at %v", asked)
+	if !slices.Equal(stopTimes, []time.Duration{time.Second, 9 * time.Second, 17 * time.Second}) {
+		t.Errorf("the brokers of a rolling restart were asked to stop at %v", stopTimes)
 	}
 }
 
-func TestALeaderlessPartitionIsSkipped(t *testing.T) {
+func TestFaultOnLeaderlessPartitionIsSkipped(t *testing.T) {
 	t.Parallel()
-	story, applied := do(t, &fakeSite{}, `  - {at: 10 s, kind: broker_crash, target: leader of events-0}`)
-	if len(story) != 0 || applied[0].Skipped != "the partition has no leader" {
-		t.Errorf("%v %+v", story, applied)
+	actions, outcomes := runFaults(t, &fakeTestbed{}, `  - {at: 10 s, kind: broker_crash, target: leader of events-0}`)
+	if len(actions) != 0 || outcomes[0].SkipReason != "the partition has no leader" {
+		t.Errorf("%v %+v", actions, outcomes)
 	}
 }
 
 func TestNetworkFaultOfParticularClientsIsRejected(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, "  - {at: 1 s, kind: network_delay, target: clients, delay: 5 ms}")
-	if words := fault.Refused(spec); len(words) != 0 {
-		t.Errorf("all clients together are rejected: %q", words)
+	spec := specWithFaults(t, "  - {at: 1 s, kind: network_delay, target: clients, delay: 5 ms}")
+	if reasons := fault.UnsupportedReasons(spec); len(reasons) != 0 {
+		t.Errorf("all clients together are rejected: %q", reasons)
 	}
 	member := scenario.Target{Kind: scenario.TargetMember, Node: 1}
 	spec.Faults = []scenario.Fault{
 		{Kind: scenario.NetworkDelay, Target: scenario.Target{Kind: scenario.TargetProducer}},
 		{Kind: scenario.NetworkPartition, Between: [2][]scenario.Target{{{Kind: scenario.TargetBroker, Node: 1}}, {member}}},
 	}
-	words := fault.Refused(spec)
-	if len(words) != 2 || !strings.Contains(words[0], "limited to producer") || !strings.Contains(words[1], "limited to member 1 of") {
-		t.Errorf("%q", words)
+	reasons := fault.UnsupportedReasons(spec)
+	if len(reasons) != 2 || !strings.Contains(reasons[0], "limited to producer") || !strings.Contains(reasons[1], "limited to member 1 of") {
+		t.Errorf("%q", reasons)
 	}
 }
 
-func TestRefused(t *testing.T) {
+func TestUnsupportedFaultsAreReported(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, "  - {at: 1 s, kind: machine_loss, target: broker 1}\n  - {at: 1 s, kind: slow_disk, target: broker 2, factor: 3}\n  - {at: 1 s, kind: broker_crash, target: broker 3}\n  - {at: 1 s, kind: add_partitions, topic: events, partitions: 99}")
-	words := fault.Refused(spec)
-	if len(words) != 3 || !strings.Contains(words[0], "page cache") || !strings.Contains(words[1], "one disk") || !strings.Contains(words[2], "partitions") {
-		t.Errorf("%q", words)
+	spec := specWithFaults(t, "  - {at: 1 s, kind: machine_loss, target: broker 1}\n  - {at: 1 s, kind: slow_disk, target: broker 2, factor: 3}\n  - {at: 1 s, kind: broker_crash, target: broker 3}\n  - {at: 1 s, kind: add_partitions, topic: events, partitions: 99}")
+	reasons := fault.UnsupportedReasons(spec)
+	if len(reasons) != 3 || !strings.Contains(reasons[0], "page cache") || !strings.Contains(reasons[1], "one disk") || !strings.Contains(reasons[2], "partitions") {
+		t.Errorf("%q", reasons)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// OperatorLog is what the cluster's operator has done. Run must have returned.
+// OperatorLog returns the actions that the cluster's operator has taken. Run must have returned.
 func (e *Executor) OperatorLog() []operator.Entry {
 	if e.operator == nil {
 		return nil
@@ -18,96 +18,98 @@ func (e *Executor) OperatorLog() []operator.Entry {
 	return e.operator.Log
 }
 
-// askOperator hands it a rolling restart.
-func (e *Executor) askOperator(i int, f *scenario.Fault, nodes []int) {
-	e.happened(i, time.Now(), nodes)
-	roll := operator.Roll{ID: e.beginTask(Task{Fault: i, From: time.Now()}), Brokers: nodes, Away: f.Duration, Pause: f.Pause}
+// requestOperatorRoll asks the operator to perform a rolling restart of nodes.
+func (e *Executor) requestOperatorRoll(i int, f *scenario.Fault, nodes []int) {
+	e.recordInjected(i, time.Now(), nodes)
+	roll := operator.RollingRestart{ID: e.beginTask(Task{FaultIndex: i, Start: time.Now()}), Brokers: nodes, Downtime: f.Duration, Pause: f.Pause}
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.operator.Roll(roll)
+	e.operator.RequestRollingRestart(roll)
 }
 
-// operate shows the operator the cluster until ctx ends, and does what it says.
-func (e *Executor) operate(ctx context.Context) error {
-	for next := e.zero; SleepUntil(ctx, next); next = time.Now().Add(operator.Every) {
-		sight, err := e.sight(ctx)
+// runOperator periodically passes the cluster state to the operator and applies the action that it
+// returns, until ctx is done.
+func (e *Executor) runOperator(ctx context.Context) error {
+	for next := e.startTime; SleepUntil(ctx, next); next = time.Now().Add(operator.PollInterval) {
+		state, err := e.clusterState(ctx)
 		if err != nil {
-			continue // what cannot be asked now is asked again
+			continue // retry in the next iteration
 		}
 		e.mutex.Lock()
-		action := e.operator.Look(time.Since(e.zero), sight)
+		action := e.operator.Reconcile(time.Since(e.startTime), state)
 		e.mutex.Unlock()
-		if err := e.do(ctx, action); err != nil {
+		if err := e.applyOperatorAction(ctx, action); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (e *Executor) do(ctx context.Context, action operator.Action) (err error) {
-	switch node := action.Of; action.Verb {
-	case operator.Stop:
+func (e *Executor) applyOperatorAction(ctx context.Context, action operator.Action) (err error) {
+	switch node := action.Target; action.Kind {
+	case operator.StopBroker:
 		return e.stopForOperator(ctx, node)
-	case operator.Start:
-		if _, err = e.site.Start(ctx, node); err == nil {
-			e.set(node, standing)
+	case operator.StartBroker:
+		if _, err = e.testbed.Start(ctx, node); err == nil {
+			e.setState(node, nodeRunning)
 		}
-	case operator.Replace:
-		task := e.beginTask(Task{Fault: -1, From: time.Now(), replaces: node})
-		e.meanwhile(ctx, "the operator", func() error {
-			return e.replace(ctx, task, &scenario.Move{Throttle: e.spec.Clusters[0].Operator.Throttle})
+	case operator.ReplaceBroker:
+		task := e.beginTask(Task{FaultIndex: -1, Start: time.Now(), replacedBroker: node})
+		e.runInBackground(ctx, "the operator", func() error {
+			return e.replaceBroker(ctx, task, &scenario.ReplicaMove{Throttle: e.spec.Clusters[0].Operator.Throttle})
 		})
-	case operator.Elect:
-		_ = e.site.Elect(ctx) // it sees that leaders are still displaced, and asks again
-	case operator.Finish:
-		e.endTask(action.Of)
+	case operator.ElectLeaders:
+		_ = e.testbed.ElectPreferredLeaders(ctx) // on failure the operator sees non-preferred leaders and retries
+	case operator.FinishRestart:
+		e.endTask(action.Target)
 	case operator.Wait:
 	}
 	return err
 }
 
-// stopForOperator stops a broker of the rolling restart that is under way.
+// stopForOperator stops a broker as part of the operator's current rolling restart.
 func (e *Executor) stopForOperator(ctx context.Context, node int) error {
-	at, err := e.hit(ctx, scenario.BrokerStop, node)
+	at, err := e.applyNodeFault(ctx, scenario.BrokerStop, node)
 	if err != nil {
 		return err
 	}
 	for _, t := range e.Tasks() {
-		if t.Fault >= 0 && t.To.IsZero() && e.spec.Operated(&e.spec.Faults[t.Fault]) {
-			e.note(t.Fault, func(a *Applied) { a.Asked = append(a.Asked, at) })
+		if t.FaultIndex >= 0 && t.End.IsZero() && e.spec.IsOperatorRestart(&e.spec.Faults[t.FaultIndex]) {
+			e.updateOutcome(t.FaultIndex, func(a *Outcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
 			break
 		}
 	}
-	if _, err = e.site.Exited(ctx, node); err == nil {
-		e.set(node, down)
+	if _, err = e.testbed.WaitForExit(ctx, node); err == nil {
+		e.setState(node, nodeDown)
 	}
 	return err
 }
 
-// sight is what an operator sees: the brokers' processes, and what one of them knows.
-func (e *Executor) sight(ctx context.Context) (*operator.Sight, error) {
-	serving, partitions, err := e.site.Layout(ctx)
-	s := &operator.Sight{Brokers: make([]operator.Broker, len(e.site.Brokers()))}
-	for i, node := range e.site.Brokers() {
-		switch is := e.condition(node); {
+// clusterState builds the operator's view of the cluster from the broker process states and the
+// partition metadata.
+func (e *Executor) clusterState(ctx context.Context) (*operator.ClusterState, error) {
+	serving, partitions, err := e.testbed.DescribePartitions(ctx)
+	s := &operator.ClusterState{Brokers: make([]operator.BrokerState, len(e.testbed.Brokers()))}
+	for i, node := range e.testbed.Brokers() {
+		switch state := e.stateOf(node); {
 		case e.isRemoved(node):
 			s.Brokers[i] = operator.Removed
-		case is == down:
+		case state == nodeDown:
 			s.Brokers[i] = operator.Down
-		case is != standing || !slices.Contains(serving, node):
+		case state != nodeRunning || !slices.Contains(serving, node):
 			s.Brokers[i] = operator.Unready
 		}
 	}
-	s.Copying = slices.ContainsFunc(e.Tasks(), func(t Task) bool {
-		return t.replaces > 0 && t.To.IsZero() && s.Brokers[t.replaces-1] == operator.Serving
+	s.IsReplacementSyncing = slices.ContainsFunc(e.Tasks(), func(t Task) bool {
+		return t.replacedBroker > 0 && t.End.IsZero() && s.Brokers[t.replacedBroker-1] == operator.Serving
 	})
 	for _, p := range partitions {
 		if p.Leader == 0 {
 			s.Offline++
-		} else if p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0]) && len(p.Replicas) == p.Copies {
-			s.Misled++
+		} else if p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0]) && len(p.Replicas) == p.ReplicationFactor {
+			s.NonPreferredLeaders++
 		}
-		if len(p.ISR) < p.Copies {
+		if len(p.ISR) < p.ReplicationFactor {
 			s.UnderReplicated++
 		}
 	}
@@ -118,13 +120,13 @@ func (e *Executor) sight(ctx context.Context) (*operator.Sight, error) {
 }
 
 // addStrimziChecks adds the state that Strimzi checks before it restarts a broker.
-func (e *Executor) addStrimziChecks(ctx context.Context, s *operator.Sight, partitions []Partition) {
-	s.Blocked = make([]bool, len(s.Brokers))
+func (e *Executor) addStrimziChecks(ctx context.Context, s *operator.ClusterState, partitions []Partition) {
+	s.RestartBlocked = make([]bool, len(s.Brokers))
 	for _, p := range partitions {
-		minISR := e.minISR(p, time.Since(e.zero))
+		minISR := e.minISR(p, time.Since(e.startTime))
 		for _, broker := range p.Replicas {
 			if operator.BlocksRestart(len(p.Replicas), len(p.ISR), minISR, slices.Contains(p.ISR, broker)) {
-				s.Blocked[broker-1] = true
+				s.RestartBlocked[broker-1] = true
 			}
 		}
 	}
@@ -132,22 +134,23 @@ func (e *Executor) addStrimziChecks(ctx context.Context, s *operator.Sight, part
 		for _, node := range c.VotingBrokers() {
 			s.Voters = append(s.Voters, node+1)
 		}
-		s.ActiveController, _ = e.site.ActiveController(ctx) // 0 after an error, which delays the restart as it does in Strimzi
+		s.ActiveController, _ = e.testbed.ActiveController(ctx) // 0 after an error, which delays the restart as in Strimzi
 	}
 }
 
-// minISR is the min.insync.replicas of a partition's topic at a time of the run.
+// minISR returns the min.insync.replicas of a partition's topic at the given time since the start
+// of the run.
 func (e *Executor) minISR(p Partition, now time.Duration) int {
 	switch cluster := &e.spec.Clusters[0].Config; {
 	case p.Name == "__transaction_state":
 		return cluster.TransactionsMinISR
-	case p.Topic >= len(e.spec.Topics):
-		return cluster.OffsetsMinInsyncReplicas // the cluster's default for topics
+	case p.TopicIndex >= len(e.spec.Topics):
+		return cluster.OffsetsMinInsyncReplicas // the cluster-wide default for topics
 	}
-	minISR, since := e.spec.Topics[p.Topic].Config.MinInsyncReplicas, time.Duration(0)
+	minISR, since := e.spec.Topics[p.TopicIndex].Config.MinInsyncReplicas, time.Duration(0)
 	for i := range e.spec.Faults {
 		f := &e.spec.Faults[i]
-		if f.Kind != scenario.ConfigChange || f.Topic != p.Topic || f.At < since || f.At > now {
+		if f.Kind != scenario.ConfigChange || f.Topic != p.TopicIndex || f.At < since || f.At > now {
 			continue
 		}
 		for _, c := range f.Change {

@@ -12,11 +12,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// A laggingSite has one partition, whose replica on broker 1 never joins the ISR.
-type laggingSite struct{ fakeSite }
+// A laggingTestbed has one partition, whose replica on broker 1 never joins the ISR.
+type laggingTestbed struct{ fakeTestbed }
 
-func (s *laggingSite) Layout(context.Context) ([]int, []fault.Partition, error) {
-	return []int{1, 2, 3}, []fault.Partition{{Name: "events", Leader: 2, Replicas: []int{2, 3, 1}, ISR: []int{2, 3}, Copies: 3}}, nil
+func (s *laggingTestbed) DescribePartitions(context.Context) ([]int, []fault.Partition, error) {
+	return []int{1, 2, 3}, []fault.Partition{{Name: "events", Leader: 2, Replicas: []int{2, 3, 1}, ISR: []int{2, 3}, ReplicationFactor: 3}}, nil
 }
 
 // TestStrimziFollowsMinISR checks that the brokers in the ISR are restarted only after
@@ -36,8 +36,8 @@ faults:
 		t.Fatal(problems)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		site := &laggingSite{fakeSite{zero: time.Now()}}
-		e := fault.New(spec, site, site.zero, func(n int) int { return n - 1 }, &strings.Builder{})
+		testbed := &laggingTestbed{fakeTestbed{startTime: time.Now()}}
+		e := fault.New(spec, testbed, testbed.startTime, func(n int) int { return n - 1 }, &strings.Builder{})
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		if err := e.Run(ctx); err != nil {

@@ -9,30 +9,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// lookInterval is how often a rolling restart looks whether it can go on.
-const lookInterval = 100 * time.Millisecond
+// pollInterval is how often the executor rechecks a condition that it is waiting for.
+const pollInterval = 100 * time.Millisecond
 
-// headStart is how long before its time a process is started. An engine takes some tenths
-// of a second for that, by which every fault would be longer than it is to be.
-const headStart = time.Second
+// startLeadTime is how long before its scheduled time a process is started. The container engine
+// needs a few tenths of a second to start one, which would otherwise lengthen every fault.
+const startLeadTime = time.Second
 
-// servers breaks brokers or controllers.
-func (e *Executor) servers(ctx context.Context, i int, f *scenario.Fault) (healer, error) {
-	nodes, why, err := e.resolve(ctx, f, &f.Target)
+// injectNodeFault applies a fault to the running brokers or controllers that it targets.
+func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault) (healFunc, error) {
+	nodes, skipReason, err := e.resolveTarget(ctx, f, &f.Target)
 	if err != nil {
 		return nil, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(n int) bool { return e.condition(n) != standing })
-	if why == "" && len(nodes) == 0 {
-		why = "its target is down already"
+	nodes = slices.DeleteFunc(nodes, func(n int) bool { return e.stateOf(n) != nodeRunning })
+	if skipReason == "" && len(nodes) == 0 {
+		skipReason = "its target is down already"
 	}
-	if why != "" {
-		e.skip(i, why)
+	if skipReason != "" {
+		e.recordSkipped(i, skipReason)
 		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
 	}
 	var first time.Time
 	for _, n := range nodes {
-		at, err := e.hit(ctx, f.Kind, n)
+		at, err := e.applyNodeFault(ctx, f.Kind, n)
 		if err != nil {
 			return nil, err
 		}
@@ -40,253 +40,253 @@ func (e *Executor) servers(ctx context.Context, i int, f *scenario.Fault) (heale
 			first = at
 		}
 	}
-	e.happened(i, first, nodes)
+	e.recordInjected(i, first, nodes)
 	return func(ctx context.Context) (time.Time, error) {
-		return e.repair(ctx, f.Kind, nodes, first.Add(f.Duration))
+		return e.recoverNodes(ctx, f.Kind, nodes, first.Add(f.Duration))
 	}, nil
 }
 
-// hit does a fault to one server.
-func (e *Executor) hit(ctx context.Context, kind scenario.FaultKind, node int) (at time.Time, err error) {
+// applyNodeFault pauses, stops or kills one broker or controller, depending on the kind of fault.
+func (e *Executor) applyNodeFault(ctx context.Context, kind scenario.FaultKind, node int) (at time.Time, err error) {
 	switch kind { //nolint:exhaustive // begin sends no other kind here
 	case scenario.BrokerPause:
-		e.set(node, paused)
-		return e.site.Pause(ctx, node)
+		e.setState(node, nodePaused)
+		return e.testbed.Pause(ctx, node)
 	case scenario.BrokerStop:
-		e.set(node, stopping)
-		return e.site.Terminate(ctx, node)
+		e.setState(node, nodeStopping)
+		return e.testbed.Terminate(ctx, node)
 	default:
 	}
-	e.set(node, down)
-	if at, err = e.site.Kill(ctx, node); err == nil && kind == scenario.DiskLoss {
-		err = e.site.LoseData(ctx, node)
+	e.setState(node, nodeDown)
+	if at, err = e.testbed.Kill(ctx, node); err == nil && kind == scenario.DiskLoss {
+		err = e.testbed.DeleteData(ctx, node)
 	}
 	return at, err
 }
 
-// repair brings servers back, at the moment due if that is still to come. One that is
-// still stopping comes back when it has stopped.
-func (e *Executor) repair(ctx context.Context, kind scenario.FaultKind, nodes []int, due time.Time) (last time.Time, err error) {
+// recoverNodes resumes or restarts nodes, at the time due if that is still in the future. A node
+// that is still shutting down is restarted after it has exited.
+func (e *Executor) recoverNodes(ctx context.Context, kind scenario.FaultKind, nodes []int, due time.Time) (last time.Time, err error) {
 	for _, n := range nodes {
 		switch {
-		case e.condition(n) == standing: // it was replaced
+		case e.stateOf(n) == nodeRunning: // the node has already been replaced
 			last = time.Now()
 		case kind == scenario.BrokerPause:
-			last, err = e.site.Resume(ctx, n)
+			last, err = e.testbed.Resume(ctx, n)
 		default:
-			if e.condition(n) == stopping {
-				if _, err = e.site.Exited(ctx, n); err != nil {
+			if e.stateOf(n) == nodeStopping {
+				if _, err = e.testbed.WaitForExit(ctx, n); err != nil {
 					return last, err
 				}
 			}
-			last, err = e.start(ctx, n, due)
+			last, err = e.startNodeAt(ctx, n, due)
 		}
 		if err != nil {
 			return last, err
 		}
-		e.set(n, standing)
+		e.setState(n, nodeRunning)
 	}
 	return last, nil
 }
 
-// start starts a process that is to begin at the moment due. Until then it is frozen.
-func (e *Executor) start(ctx context.Context, node int, due time.Time) (time.Time, error) {
-	at, err := e.site.Start(ctx, node)
+// startNodeAt starts a node's process and keeps it paused until the time due.
+func (e *Executor) startNodeAt(ctx context.Context, node int, due time.Time) (time.Time, error) {
+	at, err := e.testbed.Start(ctx, node)
 	if err != nil || !time.Now().Before(due) {
 		return at, err
 	}
-	if _, err := e.site.Pause(ctx, node); err != nil {
+	if _, err := e.testbed.Pause(ctx, node); err != nil {
 		return at, err
 	}
 	SleepUntil(ctx, due)
-	return e.site.Resume(ctx, node)
+	return e.testbed.Resume(ctx, node)
 }
 
-// rolling restarts brokers one after the other: stop one, start it when its time
-// away is over, wait until it serves, pause, go on.
-func (e *Executor) rolling(ctx context.Context, i int, f *scenario.Fault) error {
-	nodes, why, err := e.resolve(ctx, f, &f.Target)
+// rollingRestartBrokers restarts brokers one at a time. It stops a broker, starts it after the
+// fault's duration, waits until it is serving, and pauses before the next one.
+func (e *Executor) rollingRestartBrokers(ctx context.Context, i int, f *scenario.Fault) error {
+	nodes, skipReason, err := e.resolveTarget(ctx, f, &f.Target)
 	if err != nil {
 		return err
 	}
-	if why != "" {
-		e.skip(i, why)
+	if skipReason != "" {
+		e.recordSkipped(i, skipReason)
 		return nil
 	}
 	if nodes = slices.DeleteFunc(nodes, e.isRemoved); e.operator != nil {
-		e.askOperator(i, f, nodes)
+		e.requestOperatorRoll(i, f, nodes)
 		return nil
 	}
 	for k, n := range nodes {
-		if !e.await(ctx, func() (bool, error) { return e.condition(n) == standing, nil }) {
+		if !e.await(ctx, func() (bool, error) { return e.stateOf(n) == nodeRunning, nil }) {
 			return nil
 		}
-		at, err := e.hit(ctx, scenario.BrokerStop, n)
+		at, err := e.applyNodeFault(ctx, scenario.BrokerStop, n)
 		if err != nil {
 			return err
 		}
 		if k == 0 {
-			e.happened(i, at, nodes)
+			e.recordInjected(i, at, nodes)
 		}
-		e.note(i, func(a *Applied) { a.Asked = append(a.Asked, at) })
-		gone, err := e.site.Exited(ctx, n)
+		e.updateOutcome(i, func(a *Outcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
+		exitedAt, err := e.testbed.WaitForExit(ctx, n)
 		if err != nil {
 			return err
 		}
-		e.set(n, down)
-		if !SleepUntil(ctx, gone.Add(f.Duration-headStart)) {
+		e.setState(n, nodeDown)
+		if !SleepUntil(ctx, exitedAt.Add(f.Duration-startLeadTime)) {
 			return nil
 		}
-		if at, err = e.start(ctx, n, gone.Add(f.Duration)); err != nil {
+		if at, err = e.startNodeAt(ctx, n, exitedAt.Add(f.Duration)); err != nil {
 			return err
 		}
-		e.set(n, standing)
-		if !e.await(ctx, func() (bool, error) { return e.site.Serving(ctx, n) }) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
+		e.setState(n, nodeRunning)
+		if !e.await(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, n) }) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
 			return nil
 		}
-		e.note(i, func(a *Applied) { a.Healed = at })
+		e.updateOutcome(i, func(a *Outcome) { a.HealedAt = at })
 	}
 	return nil
 }
 
-// await waits until a condition holds; false when ctx ended first. What cannot be
-// asked now is asked again.
-func (e *Executor) await(ctx context.Context, holds func() (bool, error)) bool {
+// await polls until cond returns true, retrying on errors. It returns false if ctx is done first.
+func (e *Executor) await(ctx context.Context, cond func() (bool, error)) bool {
 	for {
-		if yes, err := holds(); err == nil && yes {
+		if ok, err := cond(); err == nil && ok {
 			return true
 		}
-		if !SleepUntil(ctx, time.Now().Add(lookInterval)) {
+		if !SleepUntil(ctx, time.Now().Add(pollInterval)) {
 			return false
 		}
 	}
 }
 
-// link cuts, thins out or delays what passes between two sides.
-func (e *Executor) link(ctx context.Context, i int, f *scenario.Fault) (healer, error) {
-	sides, why, err := e.sides(ctx, f)
+// injectNetworkFault blocks, drops or delays the traffic between two sets of endpoints.
+func (e *Executor) injectNetworkFault(ctx context.Context, i int, f *scenario.Fault) (healFunc, error) {
+	sides, skipReason, err := e.resolveSides(ctx, f)
 	if err != nil {
 		return nil, err
 	}
-	if why != "" {
-		e.skip(i, why)
+	if skipReason != "" {
+		e.recordSkipped(i, skipReason)
 		return nil, nil //nolint:nilnil // a fault that hits nothing has nothing to heal
 	}
-	var t Trouble
+	var t NetworkFault
 	switch {
 	case f.Kind == scenario.NetworkDelay:
-		t, err = e.site.Delay(ctx, sides[0], sides[1], f.Delay, f.Jitter)
+		t, err = e.testbed.DelayPackets(ctx, sides[0], sides[1], f.Delay, f.Jitter)
 	case f.Kind == scenario.NetworkLoss && f.Loss < 1:
-		t, err = e.site.Lose(ctx, sides[0], sides[1], f.Loss)
+		t, err = e.testbed.DropPackets(ctx, sides[0], sides[1], f.Loss)
 	default:
-		t, err = e.site.Cut(ctx, sides[0], sides[1])
+		t, err = e.testbed.BlockTraffic(ctx, sides[0], sides[1])
 	}
 	if err != nil {
 		return nil, err
 	}
 	e.mutex.Lock()
-	e.troubles = append(e.troubles, t)
+	e.networkFaults = append(e.networkFaults, t)
 	e.mutex.Unlock()
-	e.happened(i, t.Since(), nodesOf(sides[0], e.site.Brokers()))
+	e.recordInjected(i, t.Since(), brokerIDsOf(sides[0], e.testbed.Brokers()))
 	return func(ctx context.Context) (time.Time, error) {
 		e.mutex.Lock()
-		e.troubles = slices.DeleteFunc(e.troubles, func(o Trouble) bool { return o == t })
+		e.networkFaults = slices.DeleteFunc(e.networkFaults, func(o NetworkFault) bool { return o == t })
 		e.mutex.Unlock()
 		return t.Heal(ctx)
 	}, nil
 }
 
-// nodesOf are the brokers among parties.
-func nodesOf(parties []Party, brokers []int) (nodes []int) {
-	for _, p := range parties {
-		if !p.Clients && slices.Contains(brokers, p.Node) {
-			nodes = append(nodes, p.Node)
+// brokerIDsOf returns the IDs of the endpoints that are brokers.
+func brokerIDsOf(endpoints []Endpoint, brokers []int) (nodes []int) {
+	for _, p := range endpoints {
+		if !p.AllClients && slices.Contains(brokers, p.NodeID) {
+			nodes = append(nodes, p.NodeID)
 		}
 	}
 	return nodes
 }
 
-// sides are the parties on both sides of a network fault; a single target stands
-// against everybody else.
-func (e *Executor) sides(ctx context.Context, f *scenario.Fault) (sides [2][]Party, why string, err error) {
+// resolveSides returns the endpoints on each side of a network fault. If the fault has a single
+// target, the other side is every other endpoint.
+func (e *Executor) resolveSides(ctx context.Context, f *scenario.Fault) (sides [2][]Endpoint, skipReason string, err error) {
 	if len(f.Between[0]) == 0 {
-		sides[0], why, err = e.parties(ctx, f, []scenario.Target{f.Target})
-		for _, n := range e.everybody() {
-			sides[1] = append(sides[1], Party{Node: n})
+		sides[0], skipReason, err = e.resolveEndpoints(ctx, f, []scenario.Target{f.Target})
+		for _, n := range e.allNodeIDs() {
+			sides[1] = append(sides[1], Endpoint{NodeID: n})
 		}
-		sides[1] = slices.DeleteFunc(append(sides[1], Party{Clients: true}), func(p Party) bool { return slices.Contains(sides[0], p) })
-		return sides, why, err
+		sides[1] = slices.DeleteFunc(append(sides[1], Endpoint{AllClients: true}), func(p Endpoint) bool { return slices.Contains(sides[0], p) })
+		return sides, skipReason, err
 	}
 	for s := range sides {
-		if sides[s], why, err = e.parties(ctx, f, f.Between[s]); why != "" || err != nil {
-			return sides, why, err
+		if sides[s], skipReason, err = e.resolveEndpoints(ctx, f, f.Between[s]); skipReason != "" || err != nil {
+			return sides, skipReason, err
 		}
 	}
 	return sides, "", nil
 }
 
-// parties are those that a list of targets names.
-func (e *Executor) parties(ctx context.Context, f *scenario.Fault, targets []scenario.Target) (list []Party, why string, err error) {
+// resolveEndpoints returns the endpoints that a list of targets selects.
+func (e *Executor) resolveEndpoints(ctx context.Context, f *scenario.Fault, targets []scenario.Target) (list []Endpoint, skipReason string, err error) {
 	for k := range targets {
 		if targets[k].Kind == scenario.TargetClients {
-			list = append(list, Party{Clients: true})
+			list = append(list, Endpoint{AllClients: true})
 			continue
 		}
-		nodes, why, err := e.resolve(ctx, f, &targets[k])
-		if why != "" || err != nil {
-			return nil, why, err
+		nodes, skipReason, err := e.resolveTarget(ctx, f, &targets[k])
+		if skipReason != "" || err != nil {
+			return nil, skipReason, err
 		}
 		for _, n := range nodes {
-			list = append(list, Party{Node: n})
+			list = append(list, Endpoint{NodeID: n})
 		}
 	}
 	return list, "", nil
 }
 
-// everybody are all nodes, each once.
-func (e *Executor) everybody() []int {
-	all := append(slices.Clone(e.site.Brokers()), e.site.Controllers()...)
+// allNodeIDs returns the sorted IDs of all brokers and controllers, without duplicates.
+func (e *Executor) allNodeIDs() []int {
+	all := append(slices.Clone(e.testbed.Brokers()), e.testbed.Controllers()...)
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// resolve finds the nodes that a fault's target names now, or says why there is none.
-func (e *Executor) resolve(ctx context.Context, f *scenario.Fault, t *scenario.Target) (nodes []int, why string, err error) {
+// resolveTarget returns the nodes that a fault's target currently selects, or the reason why it
+// selects none.
+func (e *Executor) resolveTarget(ctx context.Context, f *scenario.Fault, t *scenario.Target) (nodes []int, skipReason string, err error) {
 	switch t.Kind {
 	case scenario.TargetBroker, scenario.TargetController:
 		return []int{t.Node}, "", nil
 	case scenario.TargetActiveController:
-		n, err := e.site.ActiveController(ctx)
+		n, err := e.testbed.ActiveController(ctx)
 		if err == nil && n == 0 {
-			why = "no controller is active"
+			skipReason = "no controller is active"
 		}
-		return []int{n}, why, err
+		return []int{n}, skipReason, err
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
-		return e.replica(ctx, t)
+		return e.resolveReplicaTarget(ctx, t)
 	case scenario.TargetRandomBroker:
-		up := slices.DeleteFunc(slices.Clone(e.site.Brokers()), func(n int) bool { return e.condition(n) != standing })
+		up := slices.DeleteFunc(slices.Clone(e.testbed.Brokers()), func(n int) bool { return e.stateOf(n) != nodeRunning })
 		if len(up) == 0 {
 			return nil, "no broker is up", nil
 		}
-		return []int{up[e.pick(len(up))]}, "", nil
+		return []int{up[e.randIntN(len(up))]}, "", nil
 	case scenario.TargetEach, scenario.TargetCluster:
-		return slices.Clone(e.site.Brokers()), "", nil
+		return slices.Clone(e.testbed.Brokers()), "", nil
 	case scenario.TargetRack:
 		for _, b := range e.spec.Clusters[0].Brokers {
 			if b.Rack == t.Rack {
 				nodes = append(nodes, b.ID)
 			}
 		}
-		return append(nodes, f.TakenAlong(&e.spec.Clusters[0], t)...), "", nil
+		return append(nodes, f.AffectedControllers(&e.spec.Clusters[0], t)...), "", nil
 	case scenario.NoTarget, scenario.TargetMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetNode:
 	}
 	return nil, "", errors.New("its target names no broker and no controller")
 }
 
-// replica finds the broker that leads a partition, or the first live one that
-// follows.
-func (e *Executor) replica(ctx context.Context, t *scenario.Target) (nodes []int, why string, err error) {
-	leader, replicas, err := e.site.Leader(ctx, t.Topic, t.Partition)
+// resolveReplicaTarget returns a partition's leader or its first running follower, depending on the
+// target.
+func (e *Executor) resolveReplicaTarget(ctx context.Context, t *scenario.Target) (nodes []int, skipReason string, err error) {
+	leader, replicas, err := e.testbed.Leader(ctx, t.Topic, t.Partition)
 	if err != nil {
 		return nil, "", err
 	}
@@ -297,7 +297,7 @@ func (e *Executor) replica(ctx context.Context, t *scenario.Target) (nodes []int
 		return []int{leader}, "", nil
 	}
 	for _, n := range replicas {
-		if n != leader && e.condition(n) == standing {
+		if n != leader && e.stateOf(n) == nodeRunning {
 			return []int{n}, "", nil
 		}
 	}

@@ -9,44 +9,46 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// instancesOf are the processes of a service that a target names.
-func (e *Executor) instancesOf(t *scenario.Target) (names []Client) {
+// targetInstances returns the service instances that a target selects.
+func (e *Executor) targetInstances(t *scenario.Target) (refs []ClientRef) {
 	for n := 1; n <= e.spec.Services[t.Service].Instances; n++ {
 		if t.Node == 0 || t.Node == n {
-			names = append(names, Client{Service: true, Index: t.Service, Member: n})
+			refs = append(refs, ClientRef{IsService: true, Index: t.Service, Member: n})
 		}
 	}
-	return names
+	return refs
 }
 
-// trouble makes instances slow, or has them answer with errors. One that is down is so when it is back.
-func (e *Executor) trouble(i int, f *scenario.Fault) (healer, error) {
-	at, err := e.changeTroubles(f, true)
+// injectServiceFault makes service instances slow or makes them return errors. An instance that is
+// down is affected once it restarts.
+func (e *Executor) injectServiceFault(i int, f *scenario.Fault) (healFunc, error) {
+	at, err := e.updateServiceFaults(f, true)
 	if err != nil {
 		return nil, err
 	}
-	e.happened(i, at, nil)
-	return func(context.Context) (time.Time, error) { return e.changeTroubles(f, false) }, nil
+	e.recordInjected(i, at, nil)
+	return func(context.Context) (time.Time, error) { return e.updateServiceFaults(f, false) }, nil
 }
 
-// changeTroubles begins or ends a fault, and tells each instance that it hits all that is wrong with it now.
-func (e *Executor) changeTroubles(f *scenario.Fault, begins bool) (time.Time, error) {
+// updateServiceFaults activates or deactivates a fault, and sends each targeted instance the
+// combined effect of all of its active faults.
+func (e *Executor) updateServiceFaults(f *scenario.Fault, active bool) (time.Time, error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.ofServices = slices.DeleteFunc(e.ofServices, func(o *scenario.Fault) bool { return o == f })
-	if begins {
-		e.ofServices = append(e.ofServices, f)
+	e.serviceFaults = slices.DeleteFunc(e.serviceFaults, func(o *scenario.Fault) bool { return o == f })
+	if active {
+		e.serviceFaults = append(e.serviceFaults, f)
 	}
-	for _, name := range e.instancesOf(&f.Target) {
-		var all service.Trouble
-		for _, o := range e.ofServices {
-			if slices.Contains(e.instancesOf(&o.Target), name) {
-				all = all.And(service.Trouble{Slow: o.Factor, Errors: o.Share})
+	for _, ref := range e.targetInstances(&f.Target) {
+		var combined service.Degradation
+		for _, o := range e.serviceFaults {
+			if slices.Contains(e.targetInstances(&o.Target), ref) {
+				combined = combined.Combine(service.Degradation{Slow: o.Factor, Errors: o.Share})
 			}
 		}
-		p, err := e.site.Client(name)
+		p, err := e.testbed.ClientProcess(ref)
 		if err == nil {
-			err = p.Trouble(all)
+			err = p.SetServiceFault(combined)
 		}
 		if err != nil {
 			return time.Time{}, err

@@ -1,5 +1,5 @@
-// Package image finds the container image that real Kafka is run from:
-// kafkasim/kafka, which `make kafka-image` builds, else apache/kafka.
+// Package image finds the container image that runs real Kafka. It prefers kafkasim/kafka, which
+// `make kafka-image` builds, and falls back to apache/kafka.
 package image
 
 import (
@@ -14,79 +14,79 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 )
 
-// What `make kafka-image` puts on an image of ours.
+// Labels that `make kafka-image` sets on the images it builds.
 const (
 	recipeLabel  = "kafkasim.recipe"
 	versionLabel = "kafkasim.kafka"
 	clientsLabel = "kafkasim.clients"
 )
 
-// An Image is one to run Kafka from, present on the engine.
+// An Image is a Kafka container image that is present on the container engine.
 type Image struct {
-	Name    string // such as kafkasim/kafka:4.3.1
-	ID      string // the engine's digest of it
-	Kafka   string // the version of Kafka in it, such as 4.3.1; empty when nothing says
-	Tools   bool   // it has ip, iptables and tc
-	Sidecar string // the image of the container that holds a node's address: one with tools where there is one, else this
-	Java    string // the image that has Java clients; empty where there is none
+	Name            string // image reference, such as kafkasim/kafka:4.3.1
+	ID              string // the image's digest on the engine
+	KafkaVersion    string // such as 4.3.1; empty if unknown
+	HasNetworkTools bool   // SidecarImage contains ip, iptables and tc
+	SidecarImage    string // image for the network sidecar: one with network tools if available, otherwise Name
+	JavaClientImage string // image that contains the Java clients; empty if there is none
 }
 
-// Resolve finds the image called name; without a name, ours of that version of
-// Kafka, and where there is none apache/kafka of that version. What is not on the
-// engine is pulled. The error is one sentence that says what can be done.
+// Resolve returns the image with the given name, pulling it if necessary. If name is empty, it uses
+// kafkasim/kafka for the given Kafka version if that is present, and apache/kafka otherwise. The
+// error explains how to obtain an image.
 //
-// The tools for faults of the network and Java clients come from another image where this one
-// has none, as the official one: from ours, if that is there.
+// If the image lacks the network fault tools or the Java clients, as the official image does, they
+// are taken from kafkasim/kafka if that is present.
 func Resolve(ctx context.Context, docker client.APIClient, name, version string) (Image, error) {
-	ours, official := "kafkasim/kafka:"+version, "apache/kafka:"+version
-	own, missing := docker.ImageInspect(ctx, ours)
-	if missing != nil && !errdefs.IsNotFound(missing) {
-		return Image{}, engine.Explain(missing)
+	kafkasimImage, official := "kafkasim/kafka:"+version, "apache/kafka:"+version
+	kafkasimInfo, inspectErr := docker.ImageInspect(ctx, kafkasimImage)
+	if inspectErr != nil && !errdefs.IsNotFound(inspectErr) {
+		return Image{}, engine.Explain(inspectErr)
 	}
-	asked := name != ""
-	if !asked {
-		name = ours
-		if missing != nil {
+	explicit := name != ""
+	if !explicit {
+		name = kafkasimImage
+		if inspectErr != nil {
 			name = official
 		}
 	}
-	answer, err := engine.Image(ctx, docker, name)
+	info, err := engine.EnsureImage(ctx, docker, name)
 	switch {
-	case err != nil && asked:
+	case err != nil && explicit:
 		return Image{}, fmt.Errorf("the image %s cannot be had: %w", name, err)
 	case err != nil:
 		return Image{}, fmt.Errorf("there is no image of Kafka %s: %s is not there (`make kafka-image KAFKA_VERSION=%s` builds it) and %s cannot be had: %w",
-			version, ours, version, official, err)
+			version, kafkasimImage, version, official, err)
 	}
-	found := read(name, &answer)
-	if missing == nil {
-		other := read(ours, &own)
-		if !found.Tools {
-			found.Sidecar, found.Tools = ours, other.Tools
+	found := imageFromInspect(name, &info)
+	if inspectErr == nil {
+		other := imageFromInspect(kafkasimImage, &kafkasimInfo)
+		if !found.HasNetworkTools {
+			found.SidecarImage, found.HasNetworkTools = kafkasimImage, other.HasNetworkTools
 		}
-		found.Java = cmp.Or(found.Java, other.Java)
+		found.JavaClientImage = cmp.Or(found.JavaClientImage, other.JavaClientImage)
 	}
 	return found, nil
 }
 
-// read takes what matters from the engine's answer about an image.
-func read(name string, answer *client.ImageInspectResult) Image {
-	found := Image{Name: name, ID: answer.ID, Kafka: versionIn(name), Sidecar: name}
-	if answer.Config != nil {
-		found.Tools = answer.Config.Labels[recipeLabel] != ""
-		if answer.Config.Labels[clientsLabel] != "" {
-			found.Java = name
+// imageFromInspect builds an Image from the engine's inspect response.
+func imageFromInspect(name string, info *client.ImageInspectResult) Image {
+	found := Image{Name: name, ID: info.ID, KafkaVersion: versionFromTag(name), SidecarImage: name}
+	if info.Config != nil {
+		found.HasNetworkTools = info.Config.Labels[recipeLabel] != ""
+		if info.Config.Labels[clientsLabel] != "" {
+			found.JavaClientImage = name
 		}
-		if version := answer.Config.Labels[versionLabel]; version != "" {
-			found.Kafka = version
+		if version := info.Config.Labels[versionLabel]; version != "" {
+			found.KafkaVersion = version
 		}
 	}
 	return found
 }
 
-// versionIn is the version of Kafka that a name's tag states: 4.3.1 in
-// apache/kafka:4.3.1-rc0. It is empty when the tag is no version.
-func versionIn(name string) string {
+// versionFromTag returns the Kafka version in an image name's tag, such as 4.3.1 for
+// apache/kafka:4.3.1-rc0. It returns "" if the tag is not a version.
+func versionFromTag(name string) string {
 	slash := strings.LastIndexByte(name, '/')
 	_, tag, _ := strings.Cut(name[slash+1:], ":")
 	tag, _, _ = strings.Cut(tag, "@")

@@ -12,9 +12,9 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// stocked is an engine with these images, by name with their labels, that can
-// pull those of pullable.
-func stocked(t *testing.T, images map[string]map[string]string, pullable ...string) client.APIClient {
+// newFakeEngine returns a client for a fake container engine. images maps the names of its local
+// images to their labels, and pullable lists the images that it can pull.
+func newFakeEngine(t *testing.T, images map[string]map[string]string, pullable ...string) client.APIClient {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Api-Version", "1.41")
@@ -50,58 +50,58 @@ func stocked(t *testing.T, images map[string]map[string]string, pullable ...stri
 	return docker
 }
 
-func TestResolve(t *testing.T) {
-	own := func(version string) map[string]string {
+func TestResolveSelectsImage(t *testing.T) {
+	kafkasimLabels := func(version string) map[string]string {
 		return map[string]string{recipeLabel: "abc", versionLabel: version, clientsLabel: "java"}
 	}
 	for _, c := range []struct {
-		name     string
-		images   map[string]map[string]string
-		pullable []string
-		asked    string
-		want     Image
-		problem  string
+		name      string
+		images    map[string]map[string]string
+		pullable  []string
+		requested string
+		want      Image
+		wantErr   string
 	}{
 		{
 			name:   "ours is taken where it is there",
-			images: map[string]map[string]string{"kafkasim/kafka:4.3.1": own("4.3.1"), "apache/kafka:4.3.1": nil},
-			want:   Image{Name: "kafkasim/kafka:4.3.1", Kafka: "4.3.1", Tools: true, Sidecar: "kafkasim/kafka:4.3.1", Java: "kafkasim/kafka:4.3.1"},
+			images: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
+			want:   Image{Name: "kafkasim/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
 		},
 		{
 			name:     "else the official one is pulled",
 			images:   map[string]map[string]string{},
 			pullable: []string{"apache/kafka:4.3.1"},
-			want:     Image{Name: "apache/kafka:4.3.1", Kafka: "4.3.1", Sidecar: "apache/kafka:4.3.1"},
+			want:     Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", SidecarImage: "apache/kafka:4.3.1"},
 		},
 		{
-			name:   "the official one by name borrows our tools and clients",
-			images: map[string]map[string]string{"kafkasim/kafka:4.3.1": own("4.3.1"), "apache/kafka:4.3.1": nil},
-			asked:  "apache/kafka:4.3.1",
-			want:   Image{Name: "apache/kafka:4.3.1", Kafka: "4.3.1", Tools: true, Sidecar: "kafkasim/kafka:4.3.1", Java: "kafkasim/kafka:4.3.1"},
+			name:      "the official one by name borrows our tools and clients",
+			images:    map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
+			requested: "apache/kafka:4.3.1",
+			want:      Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
 		},
 		{
-			name:   "the label says what a tag does not",
-			images: map[string]map[string]string{"own:latest": own("4.2.1")},
-			asked:  "own:latest",
-			want:   Image{Name: "own:latest", Kafka: "4.2.1", Tools: true, Sidecar: "own:latest", Java: "own:latest"},
+			name:      "the label says what a tag does not",
+			images:    map[string]map[string]string{"own:latest": kafkasimLabels("4.2.1")},
+			requested: "own:latest",
+			want:      Image{Name: "own:latest", KafkaVersion: "4.2.1", HasNetworkTools: true, SidecarImage: "own:latest", JavaClientImage: "own:latest"},
 		},
 		{
 			name:    "neither can be had",
 			images:  map[string]map[string]string{},
-			problem: "there is no image of Kafka 4.3.1: kafkasim/kafka:4.3.1 is not there (`make kafka-image KAFKA_VERSION=4.3.1` builds it) and apache/kafka:4.3.1 cannot be had: ",
+			wantErr: "there is no image of Kafka 4.3.1: kafkasim/kafka:4.3.1 is not there (`make kafka-image KAFKA_VERSION=4.3.1` builds it) and apache/kafka:4.3.1 cannot be had: ",
 		},
 		{
-			name:    "the one asked for cannot be had",
-			images:  map[string]map[string]string{"kafkasim/kafka:4.3.1": own("4.3.1")},
-			asked:   "own:latest",
-			problem: "the image own:latest cannot be had: ",
+			name:      "the one asked for cannot be had",
+			images:    map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1")},
+			requested: "own:latest",
+			wantErr:   "the image own:latest cannot be had: ",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, err := Resolve(t.Context(), stocked(t, c.images, c.pullable...), c.asked, "4.3.1")
-			if c.problem != "" {
-				if err == nil || !strings.HasPrefix(err.Error(), c.problem) {
-					t.Errorf("got %v, want %q", err, c.problem)
+			got, err := Resolve(t.Context(), newFakeEngine(t, c.images, c.pullable...), c.requested, "4.3.1")
+			if c.wantErr != "" {
+				if err == nil || !strings.HasPrefix(err.Error(), c.wantErr) {
+					t.Errorf("got %v, want %q", err, c.wantErr)
 				}
 				return
 			}
@@ -113,13 +113,13 @@ func TestResolve(t *testing.T) {
 	}
 }
 
-func TestVersionInName(t *testing.T) {
+func TestVersionFromImageTag(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]string{
 		"apache/kafka:4.3.1": "4.3.1", "registry:5000/apache/kafka:4.0.2-rc1": "4.0.2", "apache/kafka": "", "apache/kafka:latest": "",
 		"registry:5000/apache/kafka": "", "kafka:4.3": "", "kafka:4.x.1": "", "kafka:4.3.1@sha256:00": "4.3.1",
 	} {
-		if got := versionIn(name); got != want {
+		if got := versionFromTag(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
 	}

@@ -2,9 +2,9 @@ package image
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
-// DefaultKafka is the version of Kafka that a behaviour version is run with
-// unless another is asked for: the last of its line that is known here.
-func DefaultKafka(v scenario.Version) string {
+// DefaultKafkaVersion returns the Kafka version that runs scenarios of version v unless another is
+// requested. It is the latest known patch release of that release line.
+func DefaultKafkaVersion(v scenario.Version) string {
 	switch v {
 	case scenario.V40:
 		return "4.0.2"

@@ -1,98 +1,102 @@
-// Package journal is what a client process of a measured run writes down: an
-// entry for everything that it does to a record or that a group does to it, each
-// with one write(2) of its own, so that a killed process loses nothing of what
-// it has done.
+// Package journal implements the event log that each client process of a measured run writes. It
+// has an entry for every record operation and every consumer group event. Each entry is written
+// with its own write(2) call, so a killed process loses no entries.
 package journal
 
 import (
 	"strconv"
 )
 
-// ID is a record's own name, unique in a run. It stands in the record's value,
-// so that it is known wherever the record turns up.
-type ID struct {
-	Producer uint16 // index in Spec.Producers
-	Instance uint16 // of that producer, from 0
-	// Sequence counts the records that the scenario gives the instance, from 0,
-	// whether or not its client was there to take them: a restarted process goes
-	// on where the scenario is by then, and the gap is what it missed.
+// A RecordID identifies a record uniquely within a run. It is embedded in the record's value, so
+// the record can be recognized wherever it appears.
+type RecordID struct {
+	Producer uint16 // index into Spec.Producers
+	Instance uint16 // 0-based instance of the producer
+	// Sequence numbers the records that the scenario schedules for the instance, starting at 0,
+	// whether or not its process was running. A restarted process resumes at the current point of
+	// the schedule, so a gap shows the records that it missed.
 	Sequence uint64
 }
 
-// Kind is what an Entry tells.
+// Kind is the type of event that an Entry records.
 type Kind uint8
 
-// Kinds of entries. Which fields an entry has besides Kind and At stands beside
-// each; the others are zero.
+// Kinds of entries. Each comment lists the Entry fields that the kind sets in addition to Kind and
+// At; all other fields are zero.
 const (
-	// Ready: the clients are connected and know their topics; a consumer is about
+	// Ready means that the clients are connected and have their topic metadata. A consumer is about
 	// to join its group.
 	Ready Kind = iota + 1
-	// Sent: a record is handed to the client. At is the moment before the call, so
-	// that no record is in a log without it. ID, Topic, Intended, Late. Where a member copies what
-	// it reads, Topic, Partition and Offset are those of the record that it has copied.
+	// Sent means that a record was passed to the producer client. At is taken before the call, so
+	// every record in a Kafka log has a Sent entry. It sets ID, Topic, ScheduledAt and
+	// GeneratorDelay. For a forwarding consumer, Topic, Partition and Offset identify the source
+	// record.
 	Sent
-	// Acked: the client reported success. ID, Topic, Partition, Offset (-1 with
-	// acks=0), Intended.
+	// Acked means that the client reported a successful send. It sets ID, Topic, Partition, Offset
+	// (-1 with acks=0) and ScheduledAt.
 	Acked
-	// Failed: the client gave the record up. ID, Topic, Partition (-1 before it had
-	// one), Intended, Code.
+	// Failed means that the client gave up on a record. It sets ID, Topic, Partition (-1 if none
+	// was chosen yet), ScheduledAt and Code.
 	Failed
-	// Assigned, Revoked, Lost: a member begins to own a partition, gives it up, or
-	// has it taken. Topic, Partition, Generation.
+	// Assigned, Revoked and PartitionLost mean that a group member received a partition, released
+	// it, or had it taken away. They set Topic, Partition and Generation.
 	Assigned
 	Revoked
-	Lost
-	// Polled: the application was handed records of a partition. Topic, Partition,
-	// Offset (of the first), Count.
+	PartitionLost
+	// Polled means that a poll returned records of a partition to the application. It sets Topic,
+	// Partition, Offset (of the first record) and Count.
 	Polled
-	// Processed: the work on a record is done. ID, Topic, Partition, Offset,
-	// Intended.
+	// Processed means that the application finished processing a record. It sets ID, Topic,
+	// Partition, Offset and ScheduledAt.
 	Processed
-	// Committed: the group has taken a position. Topic, Partition, Offset (the next
-	// to be read), Generation.
+	// Committed means that an offset commit succeeded. It sets Topic, Partition, Offset (the next
+	// offset to read) and Generation.
 	Committed
-	// Ended: a client has left in good order. A producer writes one for each
-	// instance: ID.Sequence is the first record that was not handed over, Count how
-	// many there were of them. A consumer writes one.
+	// Ended means that a client shut down gracefully. A consumer writes one such entry. A producer
+	// writes one per instance, in which ID.Sequence is the first record that was not sent and Count
+	// is the number of unsent records.
 	Ended
-	// Admitted: the client's buffer was full, and the call that Sent announced has
-	// returned only now. ID, Topic, Intended.
-	Admitted
-	// CommitFailed: a commit was refused or not answered. Topic, Partition, Offset,
-	// Generation, Code.
+	// Buffered means that a produce call that blocked on a full client buffer has returned. It
+	// follows the record's Sent entry and sets ID, Topic and ScheduledAt.
+	Buffered
+	// CommitFailed means that an offset commit was rejected or got no response. It sets Topic,
+	// Partition, Offset, Generation and Code.
 	CommitFailed
-	// Reset: the log ended before the position, or was cut there, and the client
-	// goes on elsewhere. Topic, Partition, Offset (where it goes on), Count (how far
-	// back that is, in offsets).
-	Reset
-	// Leaving: the process was asked to end in good order.
+	// OffsetReset means that the consumer reset its position because the log was truncated or ended
+	// before it. It sets Topic, Partition, Offset (the new position) and Count (how many offsets
+	// the position moved back).
+	OffsetReset
+	// Leaving means that the process was asked to shut down gracefully.
 	Leaving
-	// Fetched: the first records of a partition since it was assigned have reached the
-	// client. Topic, Partition.
-	Fetched
-	// Used: what the process had used when it was asked to end. Offset is its processor
-	// time, in ns, and Count how many requests its clients had sent.
-	Used
-	// Requested: a request from outside is made. Intended, Late.
+	// FirstFetched means that the client received the first records of a partition since it was
+	// assigned. It sets Topic and Partition.
+	FirstFetched
+	// ResourceUsage records what the process had used when it was asked to shut down. Offset holds
+	// its CPU time in nanoseconds and Count the number of requests that its clients sent.
+	ResourceUsage
+	// Requested means that an external request was sent to a service. It sets ScheduledAt and
+	// GeneratorDelay.
 	Requested
-	// Replied: it has its end. Intended, Code (0: it is answered; CodeRetries: it failed; CodeBufferFull: it was dropped).
+	// Replied means that an external request completed. It sets ScheduledAt and Code, which is 0
+	// for success, CodeRetriesExhausted for a failure and CodeBufferFull for a dropped request.
 	Replied
-	// ThreadTaken, ThreadFreed: a call to a service gets a thread, and gives it back.
-	ThreadTaken
-	ThreadFreed
-	// Caused: a service is about to publish a record for a request. ID, Intended (of the request), Count (its
-	// index in Spec.Requests).
-	Caused
+	// ThreadAcquired and ThreadReleased mean that a call to a service obtained or released a worker
+	// thread.
+	ThreadAcquired
+	ThreadReleased
+	// PublishedForRequest means that a service is about to publish a record on behalf of an
+	// external request. It sets ID, ScheduledAt (of the request) and Count (the request's index
+	// into Spec.Requests).
+	PublishedForRequest
 )
 
-// String is the kind's name in lower case.
+// String returns the kind's name in lower case.
 func (k Kind) String() string {
 	names := [...]string{
-		Ready: "ready", Sent: "sent", Acked: "acked", Failed: "failed", Assigned: "assigned", Revoked: "revoked", Lost: "lost", Polled: "polled",
-		Processed: "processed", Committed: "committed", Ended: "ended", Admitted: "admitted", CommitFailed: "commit failed", Reset: "reset",
-		Leaving: "leaving", Fetched: "fetched", Used: "used", Requested: "requested", Replied: "replied", ThreadTaken: "thread taken",
-		ThreadFreed: "thread freed", Caused: "caused",
+		Ready: "ready", Sent: "sent", Acked: "acked", Failed: "failed", Assigned: "assigned", Revoked: "revoked", PartitionLost: "lost", Polled: "polled",
+		Processed: "processed", Committed: "committed", Ended: "ended", Buffered: "admitted", CommitFailed: "commit failed", OffsetReset: "reset",
+		Leaving: "leaving", FirstFetched: "fetched", ResourceUsage: "used", Requested: "requested", Replied: "replied", ThreadAcquired: "thread taken",
+		ThreadReleased: "thread freed", PublishedForRequest: "caused",
 	}
 	if k >= Ready && int(k) < len(names) {
 		return names[k]
@@ -100,35 +104,34 @@ func (k Kind) String() string {
 	return "kind " + strconv.Itoa(int(k))
 }
 
-// Codes of Entry.Code that are not Kafka's own error codes, which are -1 and
-// above (0: none).
+// Values of Entry.Code for client-side errors. Kafka's own error codes are -1 and above, and 0
+// means no error.
 const (
-	CodeOther         int16 = -100 // an error that the client gave no code
-	CodeTimedOut      int16 = -101 // record_delivery_timeout, or an unanswered request
-	CodeBufferFull    int16 = -102 // the client refused it because its buffer was full
-	CodeCanceled      int16 = -103 // still outside the client's buffer when the process left
-	CodeClosed        int16 = -104 // still in the client's buffer when the process left
-	CodeConnection    int16 = -105 // the connection failed, and the client does not try again
-	CodeRetries       int16 = -106 // the client's tries are used up
-	CodeDataLoss      int16 = -107 // the client stopped because the log had lost records
-	CodeForeignRecord int16 = -108 // a record of the log that is not of this run
+	CodeOther            int16 = -100 // an error without a more specific code
+	CodeTimedOut         int16 = -101 // record delivery timeout or request timeout
+	CodeBufferFull       int16 = -102 // rejected because the client's buffer was full
+	CodeCanceled         int16 = -103 // not yet in the client's buffer at shutdown
+	CodeClosed           int16 = -104 // still in the client's buffer at shutdown
+	CodeConnection       int16 = -105 // the connection failed and the client does not retry
+	CodeRetriesExhausted int16 = -106 // the client reached its retry limit
+	CodeDataLoss         int16 = -107 // the client detected that the log had lost records
+	CodeForeignRecord    int16 = -108 // a consumed record that this run did not produce
 )
 
-// An Entry is one thing that happened. Instants are wall-clock nanoseconds
-// since 1970 (Unix).
+// An Entry is one event in a journal. Times are wall-clock Unix nanoseconds.
 type Entry struct {
-	Kind       Kind
-	Code       int16  // a Kafka error code, or one of ours; 0: none
-	Topic      uint16 // index in Spec.Topics
-	Partition  int32
-	Count      int32
-	Generation int32
-	At         int64 // when it happened
-	ID         ID
-	Intended   int64 // when the scenario brings the record into being
-	Offset     int64
-	// Late is, of a Sent, how much of At − Intended is the generator's fault, and so
-	// the test bed's. The rest is the client's: the time since Intended in which its
-	// calls for earlier records blocked.
-	Late int64
+	Kind        Kind
+	Code        int16  // Kafka error code or a Code constant; 0 means no error
+	Topic       uint16 // index into Spec.Topics
+	Partition   int32
+	Count       int32
+	Generation  int32
+	At          int64 // when the event happened
+	ID          RecordID
+	ScheduledAt int64 // when the scenario schedules the record or request
+	Offset      int64
+	// GeneratorDelay is, in a Sent entry, the part of At − ScheduledAt that the load generator
+	// caused, which is a testbed artifact. The remainder is due to the client: the time since
+	// ScheduledAt during which produce calls for earlier records were blocked.
+	GeneratorDelay int64
 }

@@ -19,30 +19,30 @@ const (
 	RoleRequests = "requests"
 )
 
-// A Header says whose journal it is.
+// A Header identifies the process that wrote a journal.
 type Header struct {
-	Role   string            `json:"role"`   // one of the roles
-	Index  int               `json:"index"`  // in Spec.Producers, Groups, Services or Requests
-	Member int               `json:"member"` // of a group, or instance of a service, 1..; else 0
-	Life   int               `json:"life"`   // 0 first, one more at each restart
-	PID    int               `json:"pid"`
-	Notes  map[string]string `json:"notes,omitempty"` // the client's settings really used
+	Role        string            `json:"role"`   // one of the Role constants
+	Index       int               `json:"index"`  // index into Spec.Producers, Groups, Services or Requests
+	Member      int               `json:"member"` // 1-based group member or service instance; otherwise 0
+	Incarnation int               `json:"life"`   // starts at 0 and increases with each restart
+	PID         int               `json:"pid"`
+	Notes       map[string]string `json:"notes,omitempty"` // the effective client settings
 }
 
-// A File is a journal read back.
+// A File is the parsed contents of a journal.
 type File struct {
 	Header  Header
-	Entries []Entry // in the order in which they were written
+	Entries []Entry // in write order
 }
 
-// magic begins every journal; a header line in JSON follows, then the entries.
+// magic is the first line of every journal. It is followed by a JSON header line and then the
+// entries.
 const magic = "kafkasim journal 1\n"
 
-// entrySize is the length of an entry in the file.
+// entrySize is the size in bytes of an encoded entry.
 const entrySize = 64
 
-// A Writer writes a journal. Its methods may be called from several goroutines
-// at a time; entries are written in the order of the calls.
+// A Writer appends entries to a journal in call order. It is safe for concurrent use.
 type Writer struct {
 	mutex  sync.Mutex
 	file   *os.File
@@ -50,7 +50,7 @@ type Writer struct {
 	buffer [entrySize]byte
 }
 
-// Create begins a journal; the file must not exist.
+// Create creates a journal file and writes its header. The file must not exist.
 func Create(path string, h Header) (*Writer, error) {
 	line, err := json.Marshal(h)
 	if err != nil {
@@ -67,8 +67,8 @@ func Create(path string, h Header) (*Writer, error) {
 	return &Writer{file: file}, nil
 }
 
-// Append writes an entry with one write(2). After a write that failed nothing
-// more is written, so that the file stays readable; Err and Close say so.
+// Append writes an entry with a single write(2) call. After a failed write it writes nothing more,
+// so that the file stays readable; Err and Close return the error.
 func (w *Writer) Append(e Entry) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
@@ -81,22 +81,22 @@ func (w *Writer) Append(e Entry) {
 	}
 }
 
-// Err is the failure that ended the journal before its time, or nil.
+// Err returns the write error that stopped the journal, or nil.
 func (w *Writer) Err() error {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return w.err
 }
 
-// Close closes the file and returns what Err would, if anything.
+// Close closes the file. It returns any earlier write error together with the error from closing.
 func (w *Writer) Close() error {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return errors.Join(w.err, w.file.Close())
 }
 
-// Read reads a journal. A last entry that is not whole, as a killed process may
-// leave it, is dropped.
+// Read parses a journal file. It drops an incomplete last entry, which a killed process may leave
+// behind.
 func Read(path string) (File, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -129,7 +129,7 @@ func decode(data []byte) (File, error) {
 	f.Entries = make([]Entry, 0, len(rest)/entrySize)
 	for len(rest) >= entrySize {
 		e := decodeEntry((*[entrySize]byte)(rest))
-		if e.Kind < Ready || e.Kind > Caused {
+		if e.Kind < Ready || e.Kind > PublishedForRequest {
 			return File{}, fmt.Errorf("entry %d is damaged: it is of %v", len(f.Entries), e.Kind)
 		}
 		f.Entries = append(f.Entries, e)
@@ -138,7 +138,7 @@ func decode(data []byte) (File, error) {
 	return f, nil
 }
 
-// Encode returns entries as they stand in a journal behind its header.
+// Encode returns entries in the binary format that follows a journal's header.
 func Encode(entries []Entry) []byte {
 	all := make([]byte, 0, len(entries)*entrySize)
 	var one [entrySize]byte
@@ -149,7 +149,7 @@ func Encode(entries []Entry) []byte {
 	return all
 }
 
-// encode lays an entry out; numbers are little-endian. Bytes 1, 10 and 11 are 0.
+// encode writes the entry to b in little-endian order. Bytes 1, 10 and 11 are unused and stay 0.
 func (e *Entry) encode(b *[entrySize]byte) {
 	order := binary.LittleEndian
 	b[0] = uint8(e.Kind)
@@ -162,9 +162,9 @@ func (e *Entry) encode(b *[entrySize]byte) {
 	order.PutUint32(b[20:], uint32(e.Generation))
 	order.PutUint64(b[24:], uint64(e.At))
 	order.PutUint64(b[32:], e.ID.Sequence)
-	order.PutUint64(b[40:], uint64(e.Intended))
+	order.PutUint64(b[40:], uint64(e.ScheduledAt))
 	order.PutUint64(b[48:], uint64(e.Offset))
-	order.PutUint64(b[56:], uint64(e.Late))
+	order.PutUint64(b[56:], uint64(e.GeneratorDelay))
 }
 
 func decodeEntry(b *[entrySize]byte) Entry {
@@ -172,17 +172,17 @@ func decodeEntry(b *[entrySize]byte) Entry {
 	return Entry{
 		Kind: Kind(b[0]),
 		Code: int16(order.Uint16(b[2:])),
-		ID: ID{
+		ID: RecordID{
 			Producer: order.Uint16(b[4:]), Instance: order.Uint16(b[6:]),
 			Sequence: order.Uint64(b[32:]),
 		},
-		Topic:      order.Uint16(b[8:]),
-		Partition:  int32(order.Uint32(b[12:])),
-		Count:      int32(order.Uint32(b[16:])),
-		Generation: int32(order.Uint32(b[20:])),
-		At:         int64(order.Uint64(b[24:])),
-		Intended:   int64(order.Uint64(b[40:])),
-		Offset:     int64(order.Uint64(b[48:])),
-		Late:       int64(order.Uint64(b[56:])),
+		Topic:          order.Uint16(b[8:]),
+		Partition:      int32(order.Uint32(b[12:])),
+		Count:          int32(order.Uint32(b[16:])),
+		Generation:     int32(order.Uint32(b[20:])),
+		At:             int64(order.Uint64(b[24:])),
+		ScheduledAt:    int64(order.Uint64(b[40:])),
+		Offset:         int64(order.Uint64(b[48:])),
+		GeneratorDelay: int64(order.Uint64(b[56:])),
 	}
 }

@@ -11,16 +11,16 @@ import (
 	"testing"
 )
 
-// full is an entry with every field at an end of its range.
-func full() Entry {
+// extremeEntry returns an entry whose fields have boundary values.
+func extremeEntry() Entry {
 	return Entry{
 		Kind: Leaving, Code: math.MinInt16, Topic: math.MaxUint16, Partition: -1, Count: math.MinInt32, Generation: math.MaxInt32,
-		At: math.MinInt64, ID: ID{Producer: math.MaxUint16, Instance: 1, Sequence: math.MaxUint64}, Intended: math.MaxInt64,
-		Offset: -1, Late: 1 << 40,
+		At: math.MinInt64, ID: RecordID{Producer: math.MaxUint16, Instance: 1, Sequence: math.MaxUint64}, ScheduledAt: math.MaxInt64,
+		Offset: -1, GeneratorDelay: 1 << 40,
 	}
 }
 
-func write(t *testing.T, path string, h Header, entries ...Entry) {
+func writeJournal(t *testing.T, path string, h Header, entries ...Entry) {
 	t.Helper()
 	w, err := Create(path, h)
 	if err != nil {
@@ -34,14 +34,14 @@ func write(t *testing.T, path string, h Header, entries ...Entry) {
 	}
 }
 
-func TestWhatIsWrittenIsRead(t *testing.T) {
+func TestJournalRoundTrip(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
 	want := File{
-		Header:  Header{Role: RoleConsumer, Index: 2, Member: 3, Life: 1, PID: 7, Notes: map[string]string{"acks": "1\n2"}},
-		Entries: []Entry{{Kind: Ready, At: 1}, full(), {Kind: Ended}},
+		Header:  Header{Role: RoleConsumer, Index: 2, Member: 3, Incarnation: 1, PID: 7, Notes: map[string]string{"acks": "1\n2"}},
+		Entries: []Entry{{Kind: Ready, At: 1}, extremeEntry(), {Kind: Ended}},
 	}
-	write(t, path, want.Header, want.Entries...)
+	writeJournal(t, path, want.Header, want.Entries...)
 	got, err := Read(path)
 	if err != nil {
 		t.Fatal(err)
@@ -51,10 +51,10 @@ func TestWhatIsWrittenIsRead(t *testing.T) {
 	}
 }
 
-func TestTornEntryIsDropped(t *testing.T) {
+func TestIncompleteLastEntryIsDropped(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
-	write(t, path, Header{Role: RoleProducer}, full(), full())
+	writeJournal(t, path, Header{Role: RoleProducer}, extremeEntry(), extremeEntry())
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -64,24 +64,24 @@ func TestTornEntryIsDropped(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := Read(path)
-		if err != nil || len(got.Entries) != 1 || got.Entries[0] != full() {
+		if err != nil || len(got.Entries) != 1 || got.Entries[0] != extremeEntry() {
 			t.Fatalf("without the last %d bytes: %d entries, error %v; want the first one", cut, len(got.Entries), err)
 		}
 	}
 }
 
-func TestDamageIsSaid(t *testing.T) {
+func TestReadReportsCorruption(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	good := filepath.Join(dir, "good")
-	write(t, good, Header{}, full())
+	writeJournal(t, good, Header{}, extremeEntry())
 	data, err := os.ReadFile(good)
 	if err != nil {
 		t.Fatal(err)
 	}
 	zeroKind := append([]byte(nil), data...)
 	zeroKind[len(data)-entrySize] = 0
-	for _, c := range []struct{ data, words string }{
+	for _, c := range []struct{ data, wantErr string }{
 		{"", "not a journal"},
 		{"PNG", "not a journal"},
 		{magic + `{"role":`, "not whole"},
@@ -92,8 +92,8 @@ func TestDamageIsSaid(t *testing.T) {
 		if err := os.WriteFile(path, []byte(c.data), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Read(path); err == nil || !strings.Contains(err.Error(), c.words) {
-			t.Errorf("error %v, want one with %q", err, c.words)
+		if _, err := Read(path); err == nil || !strings.Contains(err.Error(), c.wantErr) {
+			t.Errorf("error %v, want one with %q", err, c.wantErr)
 		}
 	}
 	if _, err := Create(good, Header{}); err == nil {
@@ -101,7 +101,7 @@ func TestDamageIsSaid(t *testing.T) {
 	}
 }
 
-func TestSeveralGoroutinesWriteWholeEntries(t *testing.T) {
+func TestConcurrentAppendsAreAtomic(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
 	w, err := Create(path, Header{})
@@ -113,7 +113,7 @@ func TestSeveralGoroutinesWriteWholeEntries(t *testing.T) {
 	for k := range writers {
 		all.Go(func() {
 			for i := range each {
-				w.Append(Entry{Kind: Sent, ID: ID{Instance: uint16(k), Sequence: uint64(i)}, Offset: int64(k * i)})
+				w.Append(Entry{Kind: Sent, ID: RecordID{Instance: uint16(k), Sequence: uint64(i)}, Offset: int64(k * i)})
 			}
 		})
 	}
@@ -134,7 +134,7 @@ func TestSeveralGoroutinesWriteWholeEntries(t *testing.T) {
 	}
 }
 
-func TestFailedWriteEndsTheJournal(t *testing.T) {
+func TestWriteErrorIsReportedByErrAndClose(t *testing.T) {
 	t.Parallel()
 	w, err := Create(filepath.Join(t.TempDir(), "journal"), Header{})
 	if err != nil {
@@ -154,8 +154,8 @@ func TestFailedWriteEndsTheJournal(t *testing.T) {
 	}
 }
 
-// TestKilledWriterLosesNothing kills a process in the middle of its writing:
-// every entry whose Append has returned is in the file.
+// TestKilledWriterLosesNothing kills a process while it is writing, and checks that the file
+// contains every entry whose Append call had returned.
 func TestKilledWriterLosesNothing(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "journal")
 	if path, child := os.LookupEnv("JOURNAL_CHILD"); child {
@@ -164,7 +164,7 @@ func TestKilledWriterLosesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := uint64(0); ; i++ {
-			w.Append(Entry{Kind: Sent, ID: ID{Sequence: i}})
+			w.Append(Entry{Kind: Sent, ID: RecordID{Sequence: i}})
 			if _, err := os.Stdout.Write([]byte{'.'}); err != nil {
 				return
 			}
@@ -179,21 +179,21 @@ func TestKilledWriterLosesNothing(t *testing.T) {
 	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}
-	told := 0
-	for buffer := make([]byte, 100); told < 1000; {
+	confirmed := 0
+	for buffer := make([]byte, 100); confirmed < 1000; {
 		n, err := out.Read(buffer)
 		if err != nil {
 			t.Fatal(err)
 		}
-		told += n
+		confirmed += n
 	}
 	if err := child.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = child.Wait() // it was killed
+	_ = child.Wait() // the error is expected after the kill
 	got, err := Read(path)
-	if err != nil || len(got.Entries) < told {
-		t.Fatalf("%d entries and error %v after %d were told", len(got.Entries), err, told)
+	if err != nil || len(got.Entries) < confirmed {
+		t.Fatalf("%d entries and error %v after %d were told", len(got.Entries), err, confirmed)
 	}
 	for i, e := range got.Entries {
 		if e.ID.Sequence != uint64(i) {
@@ -202,9 +202,9 @@ func TestKilledWriterLosesNothing(t *testing.T) {
 	}
 }
 
-func TestNamesAreComplete(t *testing.T) {
+func TestEveryKindHasAName(t *testing.T) {
 	t.Parallel()
-	for k := Ready; k <= Caused; k++ {
+	for k := Ready; k <= PublishedForRequest; k++ {
 		if strings.HasPrefix(k.String(), "kind ") {
 			t.Errorf("kind %d has no name", k)
 		}
@@ -218,7 +218,7 @@ func BenchmarkAppend(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		w.Append(full())
+		w.Append(extremeEntry())
 	}
 	if err := w.Close(); err != nil {
 		b.Fatal(err)

@@ -10,17 +10,16 @@ import (
 
 // A Tail reads a journal while it is being written.
 type Tail struct {
-	path string
-	file *os.File
-	rest []byte // read and not yet an entry
-	head bool   // the header has been passed
+	path          string
+	file          *os.File
+	pending       []byte // bytes read but not yet decoded
+	headerSkipped bool
 }
 
-// Follow begins to follow the journal at path, which need not exist yet.
+// Follow returns a Tail for the journal at path, which need not exist yet.
 func Follow(path string) *Tail { return &Tail{path: path} }
 
-// Next returns the entries that were written since the last call; none is no
-// error.
+// Next returns the entries written since the previous call. It is not an error if there are none.
 func (t *Tail) Next() ([]Entry, error) {
 	if t.file == nil {
 		file, err := os.Open(t.path)
@@ -36,26 +35,26 @@ func (t *Tail) Next() ([]Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("journal: %w", err)
 	}
-	t.rest = append(t.rest, more...)
-	if !t.head {
-		if len(t.rest) <= len(magic) {
+	t.pending = append(t.pending, more...)
+	if !t.headerSkipped {
+		if len(t.pending) <= len(magic) {
 			return nil, nil
 		}
-		_, after, whole := bytes.Cut(t.rest[len(magic):], []byte{'\n'})
+		_, after, whole := bytes.Cut(t.pending[len(magic):], []byte{'\n'})
 		if !whole {
 			return nil, nil
 		}
-		t.rest, t.head = after, true
+		t.pending, t.headerSkipped = after, true
 	}
-	entries := make([]Entry, 0, len(t.rest)/entrySize)
-	for len(t.rest) >= entrySize {
-		entries = append(entries, decodeEntry((*[entrySize]byte)(t.rest)))
-		t.rest = t.rest[entrySize:]
+	entries := make([]Entry, 0, len(t.pending)/entrySize)
+	for len(t.pending) >= entrySize {
+		entries = append(entries, decodeEntry((*[entrySize]byte)(t.pending)))
+		t.pending = t.pending[entrySize:]
 	}
 	return entries, nil
 }
 
-// Close ends the following.
+// Close closes the journal file if it was opened.
 func (t *Tail) Close() error {
 	if t.file == nil {
 		return nil

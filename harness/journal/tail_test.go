@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-func TestTailReadsWhatIsAdded(t *testing.T) {
+func TestTailReturnsNewEntries(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
 	tail := journal.Follow(path)
@@ -23,14 +23,14 @@ func TestTailReadsWhatIsAdded(t *testing.T) {
 			t.Error(diff)
 		}
 	}
-	next() // there is no file yet
+	next() // the file does not exist yet
 	w, err := journal.Create(path, journal.Header{Role: journal.RoleProducer, PID: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
 	next()
-	first := journal.Entry{Kind: journal.Sent, At: 1, ID: journal.ID{Sequence: 7}}
-	second := journal.Entry{Kind: journal.Acked, At: 2, ID: journal.ID{Sequence: 7}, Offset: 40}
+	first := journal.Entry{Kind: journal.Sent, At: 1, ID: journal.RecordID{Sequence: 7}}
+	second := journal.Entry{Kind: journal.Acked, At: 2, ID: journal.RecordID{Sequence: 7}, Offset: 40}
 	w.Append(first)
 	next(first)
 	next()

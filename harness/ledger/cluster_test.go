@@ -5,64 +5,67 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
-	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// inSync is a registration of the stories' partitions.
-func inSync(leader, epoch int32, isr ...int32) metadatalog.Registration {
-	return metadatalog.Registration{Leader: leader, LeaderEpoch: epoch, Replicas: []int32{1, 2, 3}, ISR: isr}
+// newRegistration returns the metadata of a partition with replicas on brokers 1 to 3 and the given
+// leader, epoch and ISR.
+func newRegistration(leader, epoch int32, isr ...int32) metadatalog.PartitionRegistration {
+	return metadatalog.PartitionRegistration{Leader: leader, LeaderEpoch: epoch, Replicas: []int32{1, 2, 3}, ISR: isr}
 }
 
-// broker tells of a broker, a linger after the controller took it up.
-func (s *story) broker(at time.Duration, kind metadatalog.Kind, id int32, stopping bool) {
-	s.o.History.Changes = append(s.o.History.Changes, metadatalog.Change{
-		At: zero().Add(at - 25*time.Millisecond), Kind: kind, Broker: id, Stopping: stopping,
+// addBrokerChange adds a broker metadata change that takes effect at the given time, one append
+// linger after the controller created it.
+func (s *syntheticRun) addBrokerChange(at time.Duration, kind metadatalog.Kind, id int32, stopping bool) {
+	s.observed.MetadataHistory.Changes = append(s.observed.MetadataHistory.Changes, metadatalog.Change{
+		At: runStartTime().Add(at - 25*time.Millisecond), Kind: kind, Broker: id, InControlledShutdown: stopping,
 	})
 }
 
-func (s *story) fault(at, healed time.Duration, brokers ...int) {
-	f := ledger.Applied{Index: len(s.o.Faults), At: zero().Add(at), Brokers: brokers}
+func (s *syntheticRun) addFault(at, healed time.Duration, brokers ...int) {
+	f := ledger.AppliedFault{Index: len(s.observed.Faults), At: runStartTime().Add(at), Brokers: brokers}
 	if healed > 0 {
-		f.Healed = zero().Add(healed)
+		f.HealedAt = runStartTime().Add(healed)
 	}
-	s.o.Faults = append(s.o.Faults, f)
+	s.observed.Faults = append(s.observed.Faults, f)
 }
 
-func (t telling) availability(name string, unavailable time.Duration, of float64) {
+func (t testResult) checkAvailability(name string, unavailable time.Duration, totalSeconds float64) {
 	t.Helper()
-	o := t.seen(name)
-	if got := o.Denominator - o.Numerator; math.Abs(got-float64(unavailable)) > 1 || o.Denominator != of*float64(time.Second) {
-		t.Errorf("%s: %v of %v away, want %v of %v s", name, time.Duration(got), time.Duration(o.Denominator), unavailable, of)
+	o := t.observation(name)
+	if got := o.Denominator - o.Numerator; math.Abs(got-float64(unavailable)) > 1 || o.Denominator != totalSeconds*float64(time.Second) {
+		t.Errorf("%s: %v of %v away, want %v of %v s", name, time.Duration(got), time.Duration(o.Denominator), unavailable, totalSeconds)
 	}
 }
 
-// failovers are the count and the longest of leader.failover.
-func (t telling) failovers(count uint64, longest time.Duration) {
+// checkFailovers checks the count and the maximum of the leader.failover metric.
+func (t testResult) checkFailovers(count uint64, longest time.Duration) {
 	t.Helper()
-	if d := t.seen("leader.failover").Distribution; d.Count() != count || d.Max() != int64(longest) {
+	if d := t.observation("leader.failover").Distribution; d.Count() != count || d.Max() != int64(longest) {
 		t.Errorf("%d failovers of up to %v, want %d of %v", d.Count(), time.Duration(d.Max()), count, longest)
 	}
 }
 
-// TestALeaderThatIsKilled: broker 1 leads partition 0 and follows in partition 1.
-func TestALeaderThatIsKilled(t *testing.T) {
+// TestLeaderCrashCausesFailover crashes broker 1, which is the leader of partition 0 and a follower
+// of partition 1.
+func TestLeaderCrashCausesFailover(t *testing.T) {
 	t.Parallel()
-	for acks, away := range map[string]time.Duration{"1": 4 * time.Second, "all": 8 * time.Second} {
+	for acks, unavailable := range map[string]time.Duration{"1": 4 * time.Second, "all": 8 * time.Second} {
 		t.Run(acks, func(t *testing.T) {
 			t.Parallel()
-			s := tell(t, acks, "[{at: 1 s, kind: broker_crash, target: broker 1}]")
-			s.fault(time.Second, 0, 1)
-			s.broker(5*time.Second, metadatalog.BrokerFenced, 1, false)
-			s.register(5*time.Second, 0, 0, inSync(2, 1, 2, 3))
-			s.register(5*time.Second, 0, 1, inSync(2, 0, 2, 3))
-			s.register(10500*time.Millisecond, 0, 1, inSync(2, 0, 1, 2, 3))
-			got := s.told()
-			got.failovers(1, 4*time.Second)
-			// With acks=all the follower's silence stops partition 1 too.
-			got.availability("produce.availability{topic=events}", away, 20)
-			got.want(map[string]float64{
+			s := newBasicRun(t, acks, "[{at: 1 s, kind: broker_crash, target: broker 1}]")
+			s.addFault(time.Second, 0, 1)
+			s.addBrokerChange(5*time.Second, metadatalog.BrokerFenced, 1, false)
+			s.addPartitionChange(5*time.Second, 0, 0, newRegistration(2, 1, 2, 3))
+			s.addPartitionChange(5*time.Second, 0, 1, newRegistration(2, 0, 2, 3))
+			s.addPartitionChange(10500*time.Millisecond, 0, 1, newRegistration(2, 0, 1, 2, 3))
+			got := s.analyzeWithIdleClients()
+			got.checkFailovers(1, 4*time.Second)
+			// With acks=all, the unresponsive follower also blocks writes to partition 1.
+			got.checkAvailability("produce.availability{topic=events}", unavailable, 20)
+			got.checkValues(map[string]float64{
 				"leaderless.time": 4, "under_replicated.time": 6 + 5.5, "under_min_isr.time": 0, "fencings": 1,
 				"elections.clean": 1, "elections.unclean": 0, "isr.shrinks": 2, "isr.expands": 1,
 			})
@@ -72,136 +75,138 @@ func TestALeaderThatIsKilled(t *testing.T) {
 			if line := got.Series[3]; line.Name != "under_replicated" || line.Values[9] != 0 || line.Values[10] != 2 || line.Values[21] != 1 {
 				t.Errorf("series %s: %v", line.Name, line.Values)
 			}
-			// A leader whose process is gone leads nothing, though it is registered until 5 s.
-			one, two := got.line("leaders{broker=1}"), got.line("leaders{broker=2}")
-			if one[1] != 1 || one[2] != 0 || one[12] != 0 || two[2] != 1 || two[11] != 2 {
-				t.Errorf("broker 1 leads %v, broker 2 %v", one, two)
+			// A crashed broker counts as leading no partitions, although it stays registered as
+			// leader until 5 s.
+			broker1, broker2 := got.seriesValues("leaders{broker=1}"), got.seriesValues("leaders{broker=2}")
+			if broker1[1] != 1 || broker1[2] != 0 || broker1[12] != 0 || broker2[2] != 1 || broker2[11] != 2 {
+				t.Errorf("broker 1 leads %v, broker 2 %v", broker1, broker2)
 			}
 		})
 	}
 }
 
-// TestALeaderThatIsStartedAgainAtOnce: until its session is over the registration of
-// the new process is refused, and nobody leads; what it follows goes on with it.
-func TestALeaderThatIsStartedAgainAtOnce(t *testing.T) {
+// TestRestartedLeaderCannotLeadUntilRegistered restarts a leader immediately. The controller
+// rejects the new registration until the old session expires, so the partition is leaderless until
+// then. Partitions that the broker follows recover as soon as it is running.
+func TestRestartedLeaderCannotLeadUntilRegistered(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "all", "[{at: 1 s, kind: broker_crash, target: broker 1, duration: 0.1 s}]")
-	s.fault(time.Second, 1100*time.Millisecond, 1)
-	s.broker(9*time.Second, metadatalog.BrokerRegistered, 1, false)
-	s.register(9*time.Second, 0, 0, inSync(2, 1, 2, 3))
-	got := s.told()
-	got.failovers(1, 8*time.Second)
-	got.availability("produce.availability{topic=events}", 8100*time.Millisecond, 20)
-	got.want(map[string]float64{"leaderless.time": 8, "fencings": 0, "elections.clean": 1})
+	s := newBasicRun(t, "all", "[{at: 1 s, kind: broker_crash, target: broker 1, duration: 0.1 s}]")
+	s.addFault(time.Second, 1100*time.Millisecond, 1)
+	s.addBrokerChange(9*time.Second, metadatalog.BrokerRegistered, 1, false)
+	s.addPartitionChange(9*time.Second, 0, 0, newRegistration(2, 1, 2, 3))
+	got := s.analyzeWithIdleClients()
+	got.checkFailovers(1, 8*time.Second)
+	got.checkAvailability("produce.availability{topic=events}", 8100*time.Millisecond, 20)
+	got.checkValues(map[string]float64{"leaderless.time": 8, "fencings": 0, "elections.clean": 1})
 }
 
-func TestALeaderThatIsFrozenForAMoment(t *testing.T) {
+func TestShortLeaderPauseIsNotCountedAsFailover(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "1", "[{at: 1 s, kind: broker_pause, target: broker 1, duration: 2 s}, {at: 6 s, kind: broker_pause, target: broker 1}]")
-	s.fault(time.Second, 3*time.Second, 1)
-	s.fault(6*time.Second, 0, 1)
-	s.register(8*time.Second, 0, 0, inSync(3, 1, 3))
-	got := s.told()
-	got.failovers(1, 2*time.Second) // the first one was over before anybody was elected
-	got.availability("produce.availability", 4*time.Second, 20)
-	got.want(map[string]float64{"leaderless.time": 0, "under_min_isr.time": 3, "elections.clean": 1})
+	s := newBasicRun(t, "1", "[{at: 1 s, kind: broker_pause, target: broker 1, duration: 2 s}, {at: 6 s, kind: broker_pause, target: broker 1}]")
+	s.addFault(time.Second, 3*time.Second, 1)
+	s.addFault(6*time.Second, 0, 1)
+	s.addPartitionChange(8*time.Second, 0, 0, newRegistration(3, 1, 3))
+	got := s.analyzeWithIdleClients()
+	got.checkFailovers(1, 2*time.Second) // the first pause ended before a new leader was elected
+	got.checkAvailability("produce.availability", 4*time.Second, 20)
+	got.checkValues(map[string]float64{"leaderless.time": 0, "under_min_isr.time": 3, "elections.clean": 1})
 }
 
-func TestMinISRThatChanges(t *testing.T) {
+func TestLoweringMinISRRestoresAvailability(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "all", "[{at: 4 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}]")
-	s.fault(4*time.Second, 0)
-	s.register(2*time.Second, 0, 0, inSync(1, 0, 1))
-	got := s.told()
-	got.availability("produce.availability", 2*time.Second, 20)
-	if under := got.line("under_min_isr"); under[3] != 0 || under[4] != 1 || under[8] != 0 {
+	s := newBasicRun(t, "all", "[{at: 4 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}]")
+	s.addFault(4*time.Second, 0)
+	s.addPartitionChange(2*time.Second, 0, 0, newRegistration(1, 0, 1))
+	got := s.analyzeWithIdleClients()
+	got.checkAvailability("produce.availability", 2*time.Second, 20)
+	if under := got.seriesValues("under_min_isr"); under[3] != 0 || under[4] != 1 || under[8] != 0 {
 		t.Errorf("under min ISR over time: %v", under)
 	}
-	got.want(map[string]float64{"under_min_isr.time": 2, "under_replicated.time": 9, "isr.shrinks": 1})
+	got.checkValues(map[string]float64{"under_min_isr.time": 2, "under_replicated.time": 9, "isr.shrinks": 1})
 }
 
-func TestNobodyLeft(t *testing.T) {
+func TestLeaderlessPartitionsAndUncleanElection(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "1", "[]")
-	s.register(2*time.Second, 0, 0, metadatalog.Registration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ELR: []int32{1}})
-	s.register(3*time.Second, 0, 0, inSync(1, 2, 1))
-	s.register(4*time.Second, 0, 1, metadatalog.Registration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2}})
-	s.register(5*time.Second, 0, 1, inSync(3, 2, 3))
-	s.register(20*time.Second, 0, 1, inSync(1, 3, 1)) // after the run
-	got := s.told()
-	got.want(map[string]float64{"leaderless.time": 2, "elections.clean": 1, "elections.unclean": 1, "under_min_isr.time": 9 + 7})
-	got.availability("produce.availability", 2*time.Second, 20)
+	s := newBasicRun(t, "1", "[]")
+	s.addPartitionChange(2*time.Second, 0, 0, metadatalog.PartitionRegistration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ELR: []int32{1}})
+	s.addPartitionChange(3*time.Second, 0, 0, newRegistration(1, 2, 1))
+	s.addPartitionChange(4*time.Second, 0, 1, metadatalog.PartitionRegistration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2}})
+	s.addPartitionChange(5*time.Second, 0, 1, newRegistration(3, 2, 3))
+	s.addPartitionChange(20*time.Second, 0, 1, newRegistration(1, 3, 1)) // after the end of the run, so it is ignored
+	got := s.analyzeWithIdleClients()
+	got.checkValues(map[string]float64{"leaderless.time": 2, "elections.clean": 1, "elections.unclean": 1, "under_min_isr.time": 9 + 7})
+	got.checkAvailability("produce.availability", 2*time.Second, 20)
 }
 
-// TestALeaderThatStops is taken out of everything before it goes; its release is no
-// fencing.
-func TestALeaderThatStops(t *testing.T) {
+// TestControlledShutdownIsNotCountedAsFencing stops a leader gracefully. The broker loses its
+// leaderships and leaves all ISRs before it exits, and its final fencing is not counted.
+func TestControlledShutdownIsNotCountedAsFencing(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "all", "[{at: 1 s, kind: broker_stop, target: broker 1, duration: 5 s}]")
-	s.fault(time.Second, 7*time.Second, 1)
-	s.broker(1040*time.Millisecond, metadatalog.BrokerStopping, 1, false)
-	s.register(1040*time.Millisecond, 0, 0, inSync(2, 1, 2, 3))
-	s.register(1040*time.Millisecond, 0, 1, inSync(2, 0, 2, 3))
-	s.broker(3*time.Second, metadatalog.BrokerFenced, 1, true)
-	got := s.told()
-	got.failovers(1, 40*time.Millisecond)
-	got.want(map[string]float64{"fencings": 0, "leaderless.time": 0, "elections.clean": 1})
-	got.availability("produce.availability", 0, 20)
+	s := newBasicRun(t, "all", "[{at: 1 s, kind: broker_stop, target: broker 1, duration: 5 s}]")
+	s.addFault(time.Second, 7*time.Second, 1)
+	s.addBrokerChange(1040*time.Millisecond, metadatalog.BrokerStopping, 1, false)
+	s.addPartitionChange(1040*time.Millisecond, 0, 0, newRegistration(2, 1, 2, 3))
+	s.addPartitionChange(1040*time.Millisecond, 0, 1, newRegistration(2, 0, 2, 3))
+	s.addBrokerChange(3*time.Second, metadatalog.BrokerFenced, 1, true)
+	got := s.analyzeWithIdleClients()
+	got.checkFailovers(1, 40*time.Millisecond)
+	got.checkValues(map[string]float64{"fencings": 0, "leaderless.time": 0, "elections.clean": 1})
+	got.checkAvailability("produce.availability", 0, 20)
 }
 
-func TestARollingRestart(t *testing.T) {
+func TestRollingRestartFailoverStartsAtStopRequest(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "1", "[{at: 1 s, kind: rolling_restart, target: each}]")
-	s.fault(time.Second, 6*time.Second, 1, 2, 3)
-	s.o.Faults[0].Asked = []time.Time{zero().Add(time.Second), zero().Add(4950 * time.Millisecond)}
-	s.broker(1030*time.Millisecond, metadatalog.BrokerStopping, 1, false)
-	s.register(1030*time.Millisecond, 0, 0, inSync(2, 1, 2, 3))
-	s.broker(2*time.Second, metadatalog.BrokerFenced, 1, true)
-	s.broker(4*time.Second, metadatalog.BrokerRegistered, 1, false)
-	s.register(4500*time.Millisecond, 0, 0, inSync(2, 1, 1, 2, 3))
-	s.broker(5*time.Second, metadatalog.BrokerStopping, 2, false)
-	s.register(5*time.Second, 0, 0, inSync(1, 2, 1, 3))
-	s.register(5*time.Second, 0, 1, inSync(3, 1, 1, 3))
-	got := s.told()
-	got.failovers(3, 50*time.Millisecond) // from when each was asked to stop
-	got.want(map[string]float64{"fencings": 0, "elections.clean": 3, "leaderless.time": 0})
+	s := newBasicRun(t, "1", "[{at: 1 s, kind: rolling_restart, target: each}]")
+	s.addFault(time.Second, 6*time.Second, 1, 2, 3)
+	s.observed.Faults[0].StopRequestTimes = []time.Time{runStartTime().Add(time.Second), runStartTime().Add(4950 * time.Millisecond)}
+	s.addBrokerChange(1030*time.Millisecond, metadatalog.BrokerStopping, 1, false)
+	s.addPartitionChange(1030*time.Millisecond, 0, 0, newRegistration(2, 1, 2, 3))
+	s.addBrokerChange(2*time.Second, metadatalog.BrokerFenced, 1, true)
+	s.addBrokerChange(4*time.Second, metadatalog.BrokerRegistered, 1, false)
+	s.addPartitionChange(4500*time.Millisecond, 0, 0, newRegistration(2, 1, 1, 2, 3))
+	s.addBrokerChange(5*time.Second, metadatalog.BrokerStopping, 2, false)
+	s.addPartitionChange(5*time.Second, 0, 0, newRegistration(1, 2, 1, 3))
+	s.addPartitionChange(5*time.Second, 0, 1, newRegistration(3, 1, 1, 3))
+	got := s.analyzeWithIdleClients()
+	got.checkFailovers(3, 50*time.Millisecond) // measured from each broker's stop request
+	got.checkValues(map[string]float64{"fencings": 0, "elections.clean": 3, "leaderless.time": 0})
 }
 
-// TestACutLeader is apart from the controller and its peers, and not from the
-// clients.
-func TestACutLeader(t *testing.T) {
+// TestLeaderPartitionedFromClusterButNotClients separates a leader from the controller and the
+// other brokers while clients can still reach it.
+func TestLeaderPartitionedFromClusterButNotClients(t *testing.T) {
 	t.Parallel()
-	const cut = "[{at: 1 s, kind: partition, between: [[leader of events-0], [broker 2, broker 3, controller 101]], duration: 8 s}]"
-	for acks, away := range map[string]time.Duration{"1": 0, "all": 6*time.Second - ms(5) + 3*time.Second} {
+	const networkPartition = "[{at: 1 s, kind: partition, between: [[leader of events-0], [broker 2, broker 3, controller 101]], duration: 8 s}]"
+	for acks, unavailable := range map[string]time.Duration{"1": 0, "all": 6*time.Second - ms(5) + 3*time.Second} {
 		t.Run(acks, func(t *testing.T) {
 			t.Parallel()
-			s := tell(t, acks, cut)
-			s.o.History.Changes = append([]metadatalog.Change{{At: zero().Add(-time.Minute), Kind: metadatalog.ControllerElected, Broker: 101}},
-				s.o.History.Changes...)
-			s.fault(time.Second, 9*time.Second, 1)
-			s.register(4*time.Second, 0, 0, inSync(2, 1, 2, 3))
-			s.register(6995*time.Millisecond, 0, 1, inSync(2, 0, 2, 3))
-			got := s.told()
-			got.failovers(1, 3*time.Second)
-			got.availability("produce.availability", away, 20)
-			got.want(map[string]float64{"leaderless.time": 0})
+			s := newBasicRun(t, acks, networkPartition)
+			s.observed.MetadataHistory.Changes = append([]metadatalog.Change{{At: runStartTime().Add(-time.Minute), Kind: metadatalog.ControllerElected, Broker: 101}},
+				s.observed.MetadataHistory.Changes...)
+			s.addFault(time.Second, 9*time.Second, 1)
+			s.addPartitionChange(4*time.Second, 0, 0, newRegistration(2, 1, 2, 3))
+			s.addPartitionChange(6995*time.Millisecond, 0, 1, newRegistration(2, 0, 2, 3))
+			got := s.analyzeWithIdleClients()
+			got.checkFailovers(1, 3*time.Second)
+			got.checkAvailability("produce.availability", unavailable, 20)
+			got.checkValues(map[string]float64{"leaderless.time": 0})
 		})
 	}
 }
 
-func TestACutFromClients(t *testing.T) {
+func TestTotalPacketLossMakesLeaderUnavailable(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "1", "[{at: 1 s, kind: network_loss, loss: 100 %, target: broker 2, duration: 3 s}]")
-	s.fault(time.Second, 4*time.Second, 2)
-	s.told().availability("produce.availability", 3*time.Second, 20)
+	s := newBasicRun(t, "1", "[{at: 1 s, kind: network_loss, loss: 100 %, target: broker 2, duration: 3 s}]")
+	s.addFault(time.Second, 4*time.Second, 2)
+	s.analyzeWithIdleClients().checkAvailability("produce.availability", 3*time.Second, 20)
 }
 
-func TestLag(t *testing.T) {
+func TestConsumerLagMetrics(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "1", "[]")
-	s.o.Watermarks = nil
-	p, m := s.producer(0), s.member(1, 0)
-	ids := make([]journal.ID, 0, 8)
+	s := newBasicRun(t, "1", "[]")
+	s.observed.Watermarks = nil
+	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	ids := make([]journal.RecordID, 0, 8)
 	for i := range 8 {
 		id := p.send(time.Second + ms(10*i))
 		p.ack(time.Second+ms(10*i+5), id, 0, int64(i))
@@ -210,42 +215,43 @@ func TestLag(t *testing.T) {
 	for at := time.Duration(0); at < 11*time.Second; at += ms(40) {
 		switch {
 		case at < 1100*time.Millisecond:
-			s.heard(at, 0, 1, 0)
+			s.addWatermark(at, 0, 1, 0)
 		case at < 4*time.Second:
-			s.heard(at, 0, 1, 8)
+			s.addWatermark(at, 0, 1, 8)
 		case at < 6*time.Second:
-			s.heard(at, 0, 3, 5) // took itself for the leader; nobody else did
-			s.heard(at, 0, 1, 8)
+			s.addWatermark(at, 0, 3, 5) // broker 3 wrongly considers itself the leader
+			s.addWatermark(at, 0, 1, 8)
 		default:
-			s.heard(at, 0, 1, 8)
+			s.addWatermark(at, 0, 1, 8)
 		}
-		s.heard(at, 1, 2, 0)
+		s.addWatermark(at, 1, 2, 0)
 	}
-	m.read(3*time.Second, 0, 0, 6, ids[:6]...)
-	m.add(5*time.Second, journal.Entry{Kind: journal.Committed, Partition: 0, Offset: 6, Generation: 1})
-	m.read(8*time.Second, 0, 6, 2, ids[6:]...)
-	p.end()
-	m.end()
-	s.log(0, ids...)
-	got := s.told()
-	got.ledger(map[string]float64{"generated": 8, "acked": 8, "delivered": 8})
-	// 8 records wait from the first look after 1.1 s until 3 s + 6 ms, 2 until 8 s + 2 ms.
-	lag, age, committed := got.seen("lag.records{group=g}").Distribution, got.seen("lag.time").Distribution, got.seen("lag.committed").Distribution
+	m.consume(3*time.Second, 0, 0, 6, ids[:6]...)
+	m.addEntry(5*time.Second, journal.Entry{Kind: journal.Committed, Partition: 0, Offset: 6, Generation: 1})
+	m.consume(8*time.Second, 0, 6, 2, ids[6:]...)
+	p.shutDown()
+	m.shutDown()
+	s.setFinalLog(0, ids...)
+	got := s.analyzeWithIdleClients()
+	got.checkRecordCounts(map[string]float64{"generated": 8, "acked": 8, "delivered": 8})
+	// The lag is 8 records from the first watermark sample after 1.1 s until 3.006 s, and then 2
+	// records until 8.002 s.
+	lag, age, committed := got.observation("lag.records{group=g}").Distribution, got.observation("lag.time").Distribution, got.observation("lag.committed").Distribution
 	if sum := lag.Sum() / float64(ms(50)); sum != 8*38+2*100 {
 		t.Errorf("the lag sums up to %v samples of a record, want %d", sum, 8*38+2*100)
 	}
 	if lag.Max() != 8 || lag.Count() != 221*uint64(ms(50)) {
 		t.Errorf("lag up to %d, weight %d", lag.Max(), lag.Count())
 	}
-	// Just before its poll the seventh record is as old as it gets.
+	// The time lag peaks just before the seventh record is polled.
 	if want := 8*time.Second - (time.Second + ms(60)); age.Max() != int64(want) {
 		t.Errorf("age up to %v, want %v", time.Duration(age.Max()), want)
 	}
 	if sum := committed.Sum() / float64(ms(50)); sum != 8*77+2*121 {
 		t.Errorf("what is not committed sums up to %v", sum)
 	}
-	// From the peak, first seen at 1.15 s, to none.
-	got.want(map[string]float64{"lag.drain{group=g}": 8.05 - 1.15, "lag.drain": 8.05 - 1.15})
+	// The drain time runs from the lag peak, first sampled at 1.15 s, until the lag is zero.
+	got.checkValues(map[string]float64{"lag.drain{group=g}": 8.05 - 1.15, "lag.drain": 8.05 - 1.15})
 	line := got.Series[4]
 	if line.Name != "lag.records{group=g}" || line.Values[4] != 8 || line.Values[8] != 2 || line.Values[20] != 0 || !math.IsNaN(line.Values[23]) {
 		t.Errorf("series %s: %v", line.Name, line.Values)
@@ -253,55 +259,55 @@ func TestLag(t *testing.T) {
 	if generated := got.Series[0]; generated.Values[2] != 2 || generated.Values[3] != 14 || generated.Values[4] != 0 {
 		t.Errorf("series %s: %v", generated.Name, generated.Values)
 	}
-	// 6 are processed in the step after 3 s, 2 in that after 8 s.
-	if delivered := got.line("records.delivered"); delivered[7] != 12 || delivered[17] != 4 || delivered[8] != 0 {
+	// Six records are processed in the grid step after 3 s, and two in the step after 8 s.
+	if delivered := got.seriesValues("records.delivered"); delivered[7] != 12 || delivered[17] != 4 || delivered[8] != 0 {
 		t.Errorf("delivered over time: %v", delivered)
 	}
 }
 
-// TestLagBetweenTwoLooks: a jump of the high watermark that is read before anybody
-// asks for it is seen from the reading; what a zombie hands out is not.
-func TestLagBetweenTwoLooks(t *testing.T) {
+// TestLagIsInferredFromPollsBetweenWatermarkSamples checks that a poll reveals a jump of the high
+// watermark before the next sample does, and that records served by a zombie leader are ignored.
+func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 	t.Parallel()
 	for next, want := range map[int64]int64{3: 3, 2: 0} {
-		s := tell(t, "1", "[]")
-		s.o.Watermarks = nil
-		p, m := s.producer(0), s.member(1, 0)
-		var ids []journal.ID
+		s := newBasicRun(t, "1", "[]")
+		s.observed.Watermarks = nil
+		p, m := s.addProducer(0), s.addConsumer(1, 0)
+		var ids []journal.RecordID
 		for i := range 3 {
 			id := p.send(time.Second + ms(i))
 			p.ack(time.Second+ms(5), id, 0, int64(i))
 			ids = append(ids, id)
 		}
-		m.add(1990*time.Millisecond, journal.Entry{Kind: journal.Polled, Partition: 0, Count: 3})
+		m.addEntry(1990*time.Millisecond, journal.Entry{Kind: journal.Polled, Partition: 0, Count: 3})
 		for i, id := range ids {
-			m.add(2060*time.Millisecond, journal.Entry{Kind: journal.Processed, Partition: 0, Offset: int64(i), ID: id})
+			m.addEntry(2060*time.Millisecond, journal.Entry{Kind: journal.Processed, Partition: 0, Offset: int64(i), ID: id})
 		}
 		for at := time.Duration(0); at < 11*time.Second; at += ms(300) {
 			hw := int64(0)
 			if at > 2*time.Second {
 				hw = next
 			}
-			s.heard(at, 0, 1, hw)
-			s.heard(at+ms(1), 0, 3, 9) // not the leader
-			s.heard(at, 1, 2, 0)
+			s.addWatermark(at, 0, 1, hw)
+			s.addWatermark(at+ms(1), 0, 3, 9) // broker 3 is not the leader
+			s.addWatermark(at, 1, 2, 0)
 		}
-		p.end()
-		m.end()
-		s.log(0, ids...)
-		if lag := s.told().seen("lag.records{group=g}").Distribution; lag.Max() != want {
+		p.shutDown()
+		m.shutDown()
+		s.setFinalLog(0, ids...)
+		if lag := s.analyzeWithIdleClients().observation("lag.records{group=g}").Distribution; lag.Max() != want {
 			t.Errorf("the lag was up to %d, want %d", lag.Max(), want)
 		}
 	}
 }
 
-// TestLagOfTruncatedRecords: what waited at offset 0 was another record than the one
-// that stands there in the end.
+// TestLagOfTruncatedRecords checks the time lag when the record waiting at offset 0 is later
+// truncated and replaced by another record.
 func TestLagOfTruncatedRecords(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "1", "[]")
-	s.o.Watermarks = nil
-	p, m := s.producer(0), s.member(1, 0)
+	s := newBasicRun(t, "1", "[]")
+	s.observed.Watermarks = nil
+	p, m := s.addProducer(0), s.addConsumer(1, 0)
 	lost := p.send(time.Second)
 	p.ack(time.Second+ms(2), lost, 0, 0)
 	kept := p.send(4 * time.Second)
@@ -311,14 +317,14 @@ func TestLagOfTruncatedRecords(t *testing.T) {
 		if at > time.Second && at < 3*time.Second || at > 4*time.Second {
 			hw = 1
 		}
-		s.heard(at, 0, 1, hw)
-		s.heard(at, 1, 2, 0)
+		s.addWatermark(at, 0, 1, hw)
+		s.addWatermark(at, 1, 2, 0)
 	}
-	p.end()
-	m.end()
-	s.log(0, kept)
-	got := s.told()
-	got.ledger(map[string]float64{"generated": 2, "acked": 2, "lost.acked": 1, "truncated": 1, "in_flight_at_end": 1})
+	p.shutDown()
+	m.shutDown()
+	s.setFinalLog(0, kept)
+	got := s.analyzeWithIdleClients()
+	got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.acked": 1, "truncated": 1, "in_flight_at_end": 1})
 	line := got.Series[5]
 	if line.Name != "lag.time{group=g}" || line.Values[5] != 1.5 || line.Values[7] != 0 || line.Values[10] != 1 {
 		t.Errorf("series %s: %v", line.Name, line.Values)
@@ -328,37 +334,38 @@ func TestLagOfTruncatedRecords(t *testing.T) {
 	}
 }
 
-// TestLagOfOneMoment: a member that reads what it is given at once is behind by what
-// is on its way to it, and not by less because the high watermark is asked for more
-// rarely than the member reads.
-func TestLagOfOneMoment(t *testing.T) {
+// TestLagUsesSimultaneousWatermarkAndPosition checks that the lag of a fast consumer equals the
+// records in transit to it. The lag must not be underestimated because the high watermark is
+// sampled less often than the consumer polls.
+func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	t.Parallel()
-	s := tell(t, "1", "[]")
-	s.o.Watermarks = nil
-	p, m := s.producer(0), s.member(1, 0)
-	var ids []journal.ID
-	for i := range 800 { // one each 10 ms, acknowledged and visible 2 ms later, read after 8 ms
+	s := newBasicRun(t, "1", "[]")
+	s.observed.Watermarks = nil
+	p, m := s.addProducer(0), s.addConsumer(1, 0)
+	var ids []journal.RecordID
+	for i := range 800 { // one record every 10 ms, visible after 2 ms and processed after 8 ms
 		at := time.Second + ms(10*i)
 		id := p.send(at)
 		p.ack(at+ms(2), id, 0, int64(i))
-		m.read(at+ms(7), 0, int64(i), 1, id)
+		m.consume(at+ms(7), 0, int64(i), 1, id)
 		ids = append(ids, id)
 	}
-	for at := time.Duration(0); at < 11*time.Second; at += ms(39) { // at every phase of the 10 ms
+	for at := time.Duration(0); at < 11*time.Second; at += ms(39) { // a 39 ms step samples every phase of the 10 ms cycle
 		visible := int64(0)
 		if at >= time.Second+ms(2) {
 			visible = min(800, int64((at-time.Second-ms(2))/ms(10))+1)
 		}
-		s.heard(at, 0, 1, visible)
-		s.heard(at, 1, 2, 0)
+		s.addWatermark(at, 0, 1, visible)
+		s.addWatermark(at, 1, 2, 0)
 	}
-	p.end()
-	m.end()
-	s.log(0, ids...)
-	lag := s.told().seen("lag.records{group=g}").Distribution
-	// Visible for 6 of each 10 ms before it is read: 0.6 records while the load lasts,
-	// which is 8 of the 11 s. One look in 39 ms gives 205 of them: ± 3 standard errors.
-	if got, want, off := lag.Mean(), 0.6*8/11, 3*0.49/math.Sqrt(205)*8/11; math.Abs(got-want) > off {
-		t.Errorf("the mean lag is %.3f records, want %.3f ± %.3f", got, want, off)
+	p.shutDown()
+	m.shutDown()
+	s.setFinalLog(0, ids...)
+	lag := s.analyzeWithIdleClients().observation("lag.records{group=g}").Distribution
+	// A record is visible but unprocessed for 6 ms out of every 10 ms, so the mean lag is 0.6
+	// records during the load, which lasts 8 of the 11 s. Sampling every 39 ms gives 205 samples.
+	// The tolerance is 3 standard errors.
+	if got, want, tolerance := lag.Mean(), 0.6*8/11, 3*0.49/math.Sqrt(205)*8/11; math.Abs(got-want) > tolerance {
+		t.Errorf("the mean lag is %.3f records, want %.3f ± %.3f", got, want, tolerance)
 	}
 }

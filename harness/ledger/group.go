@@ -10,114 +10,114 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// nobody owns a partition.
-const nobody = -1
+// noOwner marks a partition that is not assigned to any consumer.
+const noOwner = -1
 
-// A groupBook is what is known of a group.
-type groupBook struct {
-	index      int
-	partitions []Partition
-	flat       map[Partition]int // index in partitions; read by key only
-	members    []memberBook      // one a life of a process
-	events     []event           // ascending
-	happened   int               // how many of them have
-	shares     []share           // by flat index
-	began      int32             // the highest generation before time 0
-	later      map[int32]bool    // those that came since; only counted
-	order      map[source]uint64 // latest record delivered; read by key only
-	bit        uint32
+// A groupLedger holds the observed history and the statistics of one consumer group.
+type groupLedger struct {
+	index             int
+	partitions        []Partition
+	partitionIndex    map[Partition]int      // index into partitions; never iterated
+	members           []memberLedger         // one entry per incarnation of a consumer process
+	events            []groupEvent           // sorted by time
+	nextEvent         int                    // index of the first event not yet applied
+	partitionStates   []partitionState       // indexed like partitions
+	initialGeneration int32                  // highest group generation before time 0
+	newGenerations    map[int32]bool         // generations started after time 0; used to count rebalances
+	lastSequence      map[orderingKey]uint64 // sequence number of the latest delivered record; never iterated
+	groupBit          uint32
 
 	lagRecords, lagTime, lagCommitted stats.Sketch
 	memberCount                       stats.Sketch
-	memberTime, pause                 instant
-	paused                            bool
-	peak                              tally.Peak
-	reads                             []readBook // by topic
+	memberTime, longestPause          runTime
+	hasPaused                         bool
+	peakLag                           tally.LagPeak
+	topicReads                        []readLedger // indexed like Spec.Topics
 	committed                         map[Partition]int64
 }
 
-// A source is where the order of records is defined: an instance's records in a
-// partition.
-type source struct {
-	flat               int
+// An orderingKey identifies the records of one producer instance in one partition. Record order is
+// defined only among records with the same key.
+type orderingKey struct {
+	partitionIndex     int
 	producer, instance uint16
 }
 
-// A readBook is what a group read of a topic.
-type readBook struct {
-	duplicated, disordered int64
-	delivery               stats.Sketch
+// A readLedger holds the statistics of one consumer group's reads from one topic.
+type readLedger struct {
+	duplicated, outOfOrder int64
+	deliveryLatency        stats.Sketch
 }
 
-// A share is a partition as its group has it.
-type share struct {
-	owner     int   // a life, or nobody
-	fresh     bool  // its owner has shown no position yet
-	processed int64 // the position: what a member has done of it
-	committed int64 // nowhere: nothing
-	stopped   bool  // nobody consumes it since then
-	since     instant
-	seen      sight            // at the last look
-	doubt     []*journal.Entry // processed in transactions that nobody has committed yet
+// A partitionState is the consumption state of one partition within a consumer group.
+type partitionState struct {
+	owner         int   // index into groupLedger.members, or noOwner
+	needsPosition bool  // the owner has not reported its position yet
+	position      int64 // offset of the next record to process
+	committed     int64 // committed offset, or unknownIndex if there is none
+	stopped       bool  // the partition has not been consumed since stoppedAt
+	stoppedAt     runTime
+	lastLagSample lagSample        // offsets at the latest high watermark sample
+	uncommitted   []*journal.Entry // records processed in transactions that are still open
 }
 
-// A memberBook is one life of a member's process.
-type memberBook struct {
-	from, to instant // it ran
+// A memberLedger describes one incarnation of a consumer process.
+type memberLedger struct {
+	startedAt, endedAt runTime // lifetime of the process
 }
 
-// An eventKind is what happens to a group.
-type eventKind uint8
+// A groupEventKind identifies the type of a groupEvent.
+type groupEventKind uint8
 
 const (
-	happens eventKind = iota + 1 // a journal's entry
-	pollEnds
-	dies
-	freezes
+	eventJournalEntry groupEventKind = iota + 1 // a consumer wrote a journal entry
+	eventPollDone
+	eventMemberExit
+	eventMemberPause
 )
 
-// An event is something that happens to a group.
-type event struct {
-	at   instant
-	kind eventKind
-	life int // index in members
-	// entry is what the member's journal has; of a poll's end nil.
+// A groupEvent is an event in the history of a consumer group.
+type groupEvent struct {
+	at          runTime
+	kind        groupEventKind
+	memberIndex int // index into groupLedger.members
+	// entry is the consumer's journal entry. It is set only for eventJournalEntry.
 	entry *journal.Entry
-	poll  *poll
+	poll  *pollResult
 }
 
-// A poll is what a member was handed at once.
-type poll struct {
-	ranges []handed
-	done   []*journal.Entry // processed
+// A pollResult holds the records that one poll returned to a consumer.
+type pollResult struct {
+	ranges    []polledRange
+	processed []*journal.Entry // journal entries of the records that were processed
 }
 
-// handed are records of one partition that a poll handed out.
-type handed struct {
-	at          Partition
-	first, next int64
+// A polledRange is the range of offsets that a poll returned from one partition.
+type polledRange struct {
+	partition               Partition
+	firstOffset, nextOffset int64
 }
 
-// readGroups reads what every group did.
-func (a *accounting) readGroups() error {
-	a.groups = make([]groupBook, len(a.spec.Groups))
+// readGroups builds the event history of every consumer group from the journals of its members.
+func (a *runAnalyzer) readGroups() error {
+	a.groups = make([]groupLedger, len(a.spec.Groups))
 	for g := range a.groups {
 		spec := &a.spec.Groups[g]
 		b := &a.groups[g]
-		*b = groupBook{
-			index: g, flat: map[Partition]int{}, order: map[source]uint64{}, later: map[int32]bool{}, bit: 1 << g,
-			reads: make([]readBook, len(a.spec.Topics)), committed: a.o.Committed[g],
+		*b = groupLedger{
+			index: g, partitionIndex: map[Partition]int{}, lastSequence: map[orderingKey]uint64{}, newGenerations: map[int32]bool{}, groupBit: 1 << g,
+			topicReads: make([]readLedger, len(a.spec.Topics)), committed: a.observed.Committed[g],
 		}
 		for _, t := range spec.Topics {
 			for p := range a.spec.Topics[t].Partitions {
 				at := Partition{uint16(t), int32(p)}
-				b.flat[at] = len(b.partitions)
+				b.partitionIndex[at] = len(b.partitions)
 				b.partitions = append(b.partitions, at)
-				b.shares = append(b.shares, share{owner: nobody, committed: nowhere})
+				b.partitionStates = append(b.partitionStates, partitionState{owner: noOwner, committed: unknownIndex})
 			}
 		}
-		for m := 1; m <= spec.MostMembers(); m++ {
-			files := a.lives(journal.RoleConsumer, g, m)
+		for m := 1; m <= spec.MaxMembers(); m++ {
+			files := a.journalsOf(journal.RoleConsumer, g, m)
 			if len(files) == 0 && m <= spec.Members {
 				return fmt.Errorf("member %d of group %s has left no journal", m, spec.Name)
 			}
@@ -128,147 +128,150 @@ func (a *accounting) readGroups() error {
 			}
 		}
 		a.readPauses(b)
-		slices.SortStableFunc(b.events, func(x, y event) int { return compare(x.at, y.at) })
+		slices.SortStableFunc(b.events, func(x, y groupEvent) int { return compareTimes(x.at, y.at) })
 	}
-	a.eachPartition(func(_ Partition, b *partitionBook) { b.learnFromReads() })
+	a.eachPartition(func(_ Partition, b *partitionLedger) { b.mergeInferredWatermarks() })
 	return nil
 }
 
-// A memberReader turns the journal of one life of a member into events.
-type memberReader struct {
-	*accounting
-	book    *groupBook
-	life    int
-	current *poll
+// A memberJournalReader converts the journal of one consumer incarnation into group events.
+type memberJournalReader struct {
+	*runAnalyzer
+	group       *groupLedger
+	memberIndex int
+	currentPoll *pollResult
 }
 
-// readMember reads one life of a member.
-func (a *accounting) readMember(b *groupBook, member int, file *journal.File) error {
-	r := memberReader{accounting: a, book: b, life: len(b.members)}
-	m := memberBook{from: a.end, to: a.end}
+// readMember adds the events from the journal of one consumer incarnation to the group's ledger.
+func (a *runAnalyzer) readMember(b *groupLedger, member int, file *journal.File) error {
+	r := memberJournalReader{runAnalyzer: a, group: b, memberIndex: len(b.members)}
+	m := memberLedger{startedAt: a.end, endedAt: a.end}
 	leaving := false
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at := a.nanos(e.At)
+		at := a.unixToRunTime(e.At)
 		if k == 0 {
-			m.from = at
+			m.startedAt = at
 		}
 		leaving = leaving || e.Kind == journal.Leaving || e.Kind == journal.Ended
 		if at > a.end {
 			continue
 		}
 		if e.Kind == journal.Ended {
-			m.to = at
+			m.endedAt = at
 		}
-		if err := r.entry(e); err != nil {
+		if err := r.trackPoll(e); err != nil {
 			return err
 		}
-		r.add(event{at: at, kind: happens, entry: e})
+		r.addEvent(groupEvent{at: at, kind: eventJournalEntry, entry: e})
 	}
-	r.finish()
+	r.finishPoll()
 	if !leaving {
-		m.to = a.memberDeath(b.index, member, file)
+		m.endedAt = a.memberCrashTime(b.index, member, file)
 	}
-	if m.to < a.end {
-		r.add(event{at: m.to, kind: dies})
+	if m.endedAt < a.end {
+		r.addEvent(groupEvent{at: m.endedAt, kind: eventMemberExit})
 	}
 	b.members = append(b.members, m)
 	return nil
 }
 
-func (r *memberReader) add(e event) {
-	e.life = r.life
-	r.book.events = append(r.book.events, e)
+func (r *memberJournalReader) addEvent(e groupEvent) {
+	e.memberIndex = r.memberIndex
+	r.group.events = append(r.group.events, e)
 }
 
-// entry follows the polls.
-func (r *memberReader) entry(e *journal.Entry) error {
+// trackPoll adds a Polled or Processed journal entry to the poll that it belongs to.
+func (r *memberJournalReader) trackPoll(e *journal.Entry) error {
 	switch e.Kind { //nolint:exhaustive // the others are no part of a poll
 	case journal.Polled:
-		if r.current != nil && r.current.over(e) {
-			r.finish()
+		if r.currentPoll != nil && r.currentPoll.isEndedBy(e) {
+			r.finishPoll()
 		}
-		if r.current == nil {
-			r.current = &poll{}
+		if r.currentPoll == nil {
+			r.currentPoll = &pollResult{}
 		}
 		next := e.Offset + int64(e.Count)
-		r.current.ranges = append(r.current.ranges, handed{partitionOf(e), e.Offset, next})
-		if at := r.nanos(e.At); at >= 0 && r.known(partitionOf(e)) {
+		r.currentPoll.ranges = append(r.currentPoll.ranges, polledRange{partitionOf(e), e.Offset, next})
+		if at := r.unixToRunTime(e.At); at >= 0 && r.hasPartition(partitionOf(e)) {
 			b := r.partition(partitionOf(e))
-			b.reads = append(b.reads, mark{at: at, hw: next, read: true})
+			b.inferredWatermarks = append(b.inferredWatermarks, observedWatermark{at: at, hw: next, inferred: true})
 		}
 	case journal.Processed:
-		if r.current == nil {
+		if r.currentPoll == nil {
 			return fmt.Errorf("it processed offset %d of partition %d without having polled it", e.Offset, e.Partition)
 		}
-		r.current.done = append(r.current.done, e)
+		r.currentPoll.processed = append(r.currentPoll.processed, e)
 	}
 	return nil
 }
 
-// finish ends the poll in hand at the last record of it that was processed.
-func (r *memberReader) finish() {
-	if r.current != nil && len(r.current.done) > 0 {
-		last := r.current.done[len(r.current.done)-1]
-		r.add(event{at: r.nanos(last.At), kind: pollEnds, poll: r.current})
+// finishPoll closes the current poll. Its completion event gets the time of its last processed
+// record.
+func (r *memberJournalReader) finishPoll() {
+	if r.currentPoll != nil && len(r.currentPoll.processed) > 0 {
+		last := r.currentPoll.processed[len(r.currentPoll.processed)-1]
+		r.addEvent(groupEvent{at: r.unixToRunTime(last.At), kind: eventPollDone, poll: r.currentPoll})
 	}
-	r.current = nil
+	r.currentPoll = nil
 }
 
-// over reports whether a poll has ended when another entry of a poll comes.
-func (p *poll) over(e *journal.Entry) bool {
-	return len(p.done) > 0 || slices.ContainsFunc(p.ranges, func(r handed) bool { return r.at == partitionOf(e) })
+// isEndedBy reports whether the Polled entry e starts a new poll instead of continuing p.
+func (p *pollResult) isEndedBy(e *journal.Entry) bool {
+	return len(p.processed) > 0 || slices.ContainsFunc(p.ranges, func(r polledRange) bool { return r.partition == partitionOf(e) })
 }
 
 func partitionOf(e *journal.Entry) Partition { return Partition{e.Topic, e.Partition} }
 
-// memberDeath is when a member's process without last words died.
-func (a *accounting) memberDeath(group, member int, file *journal.File) instant {
-	last := a.lastEntry(file)
-	at, expected := a.killed(scenario.ConsumerCrash, last, func(t *scenario.Target) bool {
+// memberCrashTime returns when a consumer process that did not shut down cleanly died. It reports a
+// disturbance if no fault explains the crash.
+func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) runTime {
+	last := a.lastEntryTime(file)
+	at, expected := a.findKillTime(scenario.ConsumerCrash, last, func(t *scenario.Target) bool {
 		return t.Kind == scenario.TargetMember && t.Group == group && t.Node == member
 	})
 	if !expected {
-		a.disturbed("member %d of group %s died unasked at %s", member, a.spec.Groups[group].Name, last)
+		a.addDisturbance("member %d of group %s died unasked at %s", member, a.spec.Groups[group].Name, last)
 		return last
 	}
 	return min(at, a.end)
 }
 
-// readPauses adds the moments at which members were frozen.
-func (a *accounting) readPauses(b *groupBook) {
-	for i := range a.o.Faults {
-		f := &a.o.Faults[i]
+// readPauses adds an event for each time that a fault paused one of the group's consumers.
+func (a *runAnalyzer) readPauses(b *groupLedger) {
+	for i := range a.observed.Faults {
+		f := &a.observed.Faults[i]
 		s := &a.spec.Faults[f.Index]
 		if s.Kind != scenario.ConsumerPause || f.At.IsZero() || s.Target.Group != b.index {
 			continue
 		}
-		at, first := a.at(f.At), 0
+		at, first := a.toRunTime(f.At), 0
 		for m := 1; m <= a.spec.Groups[b.index].Members; m++ {
-			lives := len(a.lives(journal.RoleConsumer, b.index, m))
-			for life := first; life < first+lives; life++ {
-				if m == s.Target.Node && b.members[life].runs(at) {
-					b.events = append(b.events, event{at: at, kind: freezes, life: life})
+			incarnations := len(a.journalsOf(journal.RoleConsumer, b.index, m))
+			for memberIndex := first; memberIndex < first+incarnations; memberIndex++ {
+				if m == s.Target.Node && b.members[memberIndex].isRunning(at) {
+					b.events = append(b.events, groupEvent{at: at, kind: eventMemberPause, memberIndex: memberIndex})
 				}
 			}
-			first += lives
+			first += incarnations
 		}
 	}
 }
 
-// runs reports whether a member's process runs at an instant, frozen or not.
-func (m *memberBook) runs(at instant) bool { return m.from <= at && at <= m.to }
+// isRunning reports whether the consumer process exists at the given time. A paused process counts
+// as running.
+func (m *memberLedger) isRunning(at runTime) bool { return m.startedAt <= at && at <= m.endedAt }
 
-// sum is the part of the sheet of a group that reads topics.
-func (b *groupBook) sum(topics []int) tally.Group {
+// counts returns the group's statistics, including its reads from each of the given topics.
+func (b *groupLedger) counts(topics []int) tally.Group {
 	s := tally.Group{
-		Rebalances: int64(len(b.later)), Pause: b.pause, Paused: b.paused, Peak: b.peak,
+		Rebalances: int64(len(b.newGenerations)), LongestPause: b.longestPause, HasPaused: b.hasPaused, LagPeak: b.peakLag,
 		LagRecords: &b.lagRecords, LagTime: &b.lagTime, LagCommitted: &b.lagCommitted,
 		Members: &b.memberCount, MemberTime: b.memberTime,
 	}
 	for _, t := range topics {
-		r := &b.reads[t]
-		s.Reads = append(s.Reads, tally.Read{Duplicated: r.duplicated, Disordered: r.disordered, Delivery: &r.delivery})
+		r := &b.topicReads[t]
+		s.Consumption = append(s.Consumption, tally.TopicConsumption{Duplicated: r.duplicated, OutOfOrder: r.outOfOrder, DeliveryLatency: &r.deliveryLatency})
 	}
 	return s
 }

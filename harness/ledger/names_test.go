@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// TestSameNamesAsTheModel compares the list of observations and series of a run in
-// which nothing happened with those of the simulated scenario.
-func TestSameNamesAsTheModel(t *testing.T) {
+// TestMetricNamesMatchBatchModel checks that an empty measured run has the same metrics and time
+// series, in the same order, as a simulation of the scenario.
+func TestMetricNamesMatchBatchModel(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"healthy-baseline", "consumer-crash-eager", "leader-crash-acks-1", "unclean-election-elr-on"} {
 		t.Run(name, func(t *testing.T) {
@@ -22,28 +22,29 @@ func TestSameNamesAsTheModel(t *testing.T) {
 			if !found {
 				t.Fatal("there is no such scenario")
 			}
-			s := tellOf(t, string(e.Source))
-			// Short, for the model takes as long as its load does.
-			s.o.Spec.Duration, s.o.Spec.Drain, s.o.Spec.Faults = 2*time.Second, time.Second, nil
-			plane, err := batch.New(s.o.Spec)
+			s := newRunFromYAML(t, string(e.Source))
+			// Shorten the scenario, because the simulation time grows with the duration of the
+			// load.
+			s.observed.Spec.Duration, s.observed.Spec.Drain, s.observed.Spec.Faults = 2*time.Second, time.Second, nil
+			model, err := batch.New(s.observed.Spec)
 			if err != nil {
 				t.Fatal(err)
 			}
-			simulated, err := plane.NewRunner().Run(t.Context(), 0)
+			simulated, err := model.NewRunner().Run(t.Context(), 0)
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.o.Grid = plane.Grid()
-			s.o.End = zero().Add(2 * time.Second)
-			for p := range s.o.Spec.Producers {
-				s.life(journal.RoleProducer, p, 0, 0).end()
+			s.observed.Grid = model.Grid()
+			s.observed.End = runStartTime().Add(2 * time.Second)
+			for p := range s.observed.Spec.Producers {
+				s.addJournal(journal.RoleProducer, p, 0, 0).shutDown()
 			}
-			for g := range s.o.Spec.Groups {
-				for m := range s.o.Spec.Groups[g].Members {
-					s.life(journal.RoleConsumer, g, m+1, 0).end()
+			for g := range s.observed.Spec.Groups {
+				for m := range s.observed.Spec.Groups[g].Members {
+					s.addJournal(journal.RoleConsumer, g, m+1, 0).shutDown()
 				}
 			}
-			measured := s.account()
+			measured := s.analyze()
 			var want, got []string
 			for _, o := range simulated.Observations {
 				want = append(want, o.Name)
@@ -56,8 +57,8 @@ func TestSameNamesAsTheModel(t *testing.T) {
 			}
 			for i, line := range measured.Series {
 				got = append(got, "series "+line.Name)
-				if least := len(simulated.Series[i].Values); len(line.Values) < least { // that run may end sooner
-					t.Errorf("series %s has %d points, simulated %d", line.Name, len(line.Values), least)
+				if minPoints := len(simulated.Series[i].Values); len(line.Values) < minPoints { // the simulated run may end earlier
+					t.Errorf("series %s has %d points, simulated %d", line.Name, len(line.Values), minPoints)
 				}
 			}
 			if diff := cmp.Diff(want, got); diff != "" {

@@ -11,316 +11,321 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// mostGroups is how many groups a record has marks for.
-const mostGroups = 32
+// maxGroups is the largest supported number of consumer groups. Each record tracks groups in a
+// 32-bit mask.
+const maxGroups = 32
 
-// compare orders instants.
-func compare(x, y instant) int { return cmp.Compare(x, y) }
+// compareTimes orders two times for sorting and binary search.
+func compareTimes(x, y runTime) int { return cmp.Compare(x, y) }
 
-// A topicBook is what is known of a topic.
-type topicBook struct {
-	partitions []partitionBook
-	all        bool   // a producer of it waits for all replicas in sync
-	mask       uint32 // groups that read it, by the bit of the group
-	failover   stats.Sketch
+// A topicLedger holds the observed history and the statistics of one topic.
+type topicLedger struct {
+	partitions    []partitionLedger
+	hasAcksAll    bool   // at least one producer of the topic uses acks=all
+	groupMask     uint32 // bit mask of the groups that consume the topic
+	failoverTimes stats.Sketch
 
-	clean, unclean, shrinks, expands int64
+	cleanElections, uncleanElections, isrShrinks, isrExpansions int64
 }
 
-// A partitionBook is what is known of a partition.
-type partitionBook struct {
-	spans []span // without gaps from time 0 to the end of the run
-	stall instant
+// A partitionLedger holds the observed history and the statistics of one partition.
+type partitionLedger struct {
+	intervals    []stateInterval // contiguous from time 0 to the end of the run
+	longestStall runTime
 
-	leaderless, underReplicated, underMinISR, unavailable instant
+	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime runTime
 
-	log     finalLog
-	marks   []mark // ascending
-	reads   []mark // what was handed to group members, until learnFromReads
-	hw      int64  // as last heard of the registered leader
-	nextHW  int
-	atSpan  int
-	waiting []wait
+	log                finalLog
+	watermarks         []observedWatermark // sorted by time
+	inferredWatermarks []observedWatermark // derived from consumer polls; emptied by mergeInferredWatermarks
+	hw                 int64               // latest high watermark from the registered leader
+	nextWatermark      int
+	intervalIndex      int
+	pendingChanges     []pendingChange
 }
 
-// A span is a stretch of time in which nothing changed for a partition.
-type span struct {
-	from   instant
+// A stateInterval is a period in which a partition's leader and health did not change.
+type stateInterval struct {
+	from   runTime
 	leader int32
 	epoch  int32
 
-	tally.Standing
-	deaf bool // no client is answered
+	tally.PartitionHealth
+	unresponsive bool // the partition has no leader that responds to clients
 }
 
-// A mark is a high watermark that was heard of, or that follows from a read: no
-// record at or above it is handed out.
-type mark struct {
-	at     instant
-	leader int32
-	hw     int64
-	read   bool
+// An observedWatermark is a high watermark that a broker reported or that was inferred from a
+// consumer's poll. Polls give a lower bound, because consumers never receive records at or above
+// the high watermark.
+type observedWatermark struct {
+	at       runTime
+	leader   int32
+	hw       int64
+	inferred bool
 }
 
-// A move is a change of a partition's registration, when it was committed.
-type move struct {
-	at     instant
+// A partitionChange is a change to a partition's metadata, with the time at which it was committed.
+type partitionChange struct {
+	at     runTime
 	change *metadatalog.Change
 }
 
-// readPartitions follows every partition through the run.
-func (a *accounting) readPartitions() error {
-	a.topics = make([]topicBook, len(a.spec.Topics))
+// readPartitions reconstructs the state and the high watermarks of every partition over the run.
+func (a *runAnalyzer) readPartitions() error {
+	a.topics = make([]topicLedger, len(a.spec.Topics))
 	for t := range a.spec.Topics {
-		a.topics[t].partitions = make([]partitionBook, a.spec.Topics[t].Partitions)
+		a.topics[t].partitions = make([]partitionLedger, a.spec.Topics[t].Partitions)
 	}
 	for p := range a.spec.Producers {
 		if a.spec.Producers[p].Config.Acks == scenario.AcksAll {
-			a.topics[a.spec.Producers[p].Topic].all = true
+			a.topics[a.spec.Producers[p].Topic].hasAcksAll = true
 		}
 	}
 	for g := range a.spec.Groups {
 		if w := a.spec.Groups[g].Writer; w != nil && w.Config.Acks == scenario.AcksAll {
-			a.topics[w.Topic].all = true
+			a.topics[w.Topic].hasAcksAll = true
 		}
 	}
-	if n := len(a.spec.Groups); n > mostGroups {
-		return fmt.Errorf("%d groups; at most %d are told apart", n, mostGroups)
+	if n := len(a.spec.Groups); n > maxGroups {
+		return fmt.Errorf("%d groups; at most %d are told apart", n, maxGroups)
 	}
 	for g := range a.spec.Groups {
 		for _, t := range a.spec.Groups[g].Topics {
-			a.topics[t].mask |= 1 << g
+			a.topics[t].groupMask |= 1 << g
 		}
 	}
-	moves := a.moves()
-	a.eachPartition(func(at Partition, _ *partitionBook) {
-		a.follow(int(at.Topic), int(at.Partition), moves[at.Topic][at.Partition])
+	changes := a.partitionChanges()
+	a.eachPartition(func(at Partition, _ *partitionLedger) {
+		a.replayPartition(int(at.Topic), int(at.Partition), changes[at.Topic][at.Partition])
 	})
-	for i := range a.o.Watermarks {
-		w := &a.o.Watermarks[i]
-		if a.known(w.Partition) {
-			book := a.partition(w.Partition)
-			book.marks = append(book.marks, mark{at: a.at(w.At), leader: int32(w.Leader), hw: w.HW})
+	for i := range a.observed.Watermarks {
+		w := &a.observed.Watermarks[i]
+		if a.hasPartition(w.Partition) {
+			pl := a.partition(w.Partition)
+			pl.watermarks = append(pl.watermarks, observedWatermark{at: a.toRunTime(w.At), leader: int32(w.Leader), hw: w.HW})
 		}
 	}
-	a.eachPartition(func(_ Partition, b *partitionBook) {
-		slices.SortStableFunc(b.marks, func(x, y mark) int { return compare(x.at, y.at) })
+	a.eachPartition(func(_ Partition, b *partitionLedger) {
+		slices.SortStableFunc(b.watermarks, func(x, y observedWatermark) int { return compareTimes(x.at, y.at) })
 	})
 	return nil
 }
 
-// moves are the changes of every partition of the scenario until the end of the
-// run. A record of the metadata log bears the time at which the controller took it
-// up; it is written, and so registered, an append linger later.
-func (a *accounting) moves() [][][]move {
+// partitionChanges returns the metadata changes up to the end of the run, indexed by topic and
+// partition. A metadata record is timestamped when the controller creates it, but it is written,
+// and so takes effect, one append linger later.
+func (a *runAnalyzer) partitionChanges() [][][]partitionChange {
 	linger := a.spec.Clusters[0].Config.QuorumAppendLinger
 	index := map[string]int{}
-	moves := make([][][]move, len(a.spec.Topics))
+	changes := make([][][]partitionChange, len(a.spec.Topics))
 	for t := range a.spec.Topics {
 		index[a.spec.Topics[t].Name] = t
-		moves[t] = make([][]move, a.spec.Topics[t].Partitions)
+		changes[t] = make([][]partitionChange, a.spec.Topics[t].Partitions)
 	}
-	for i := range a.o.History.Changes {
-		c := &a.o.History.Changes[i]
+	for i := range a.observed.MetadataHistory.Changes {
+		c := &a.observed.MetadataHistory.Changes[i]
 		if c.Kind != metadatalog.PartitionRegistered && c.Kind != metadatalog.PartitionChanged {
 			continue
 		}
-		t, ours := index[c.Topic]
-		at := a.at(c.At) + linger
-		if ours && int(c.Partition) < len(moves[t]) && at <= a.end {
-			moves[t][c.Partition] = append(moves[t][c.Partition], move{at, c})
+		t, inScenario := index[c.Topic]
+		at := a.toRunTime(c.At) + linger
+		if inScenario && int(c.Partition) < len(changes[t]) && at <= a.end {
+			changes[t][c.Partition] = append(changes[t][c.Partition], partitionChange{at, c})
 		}
 	}
-	return moves
+	return changes
 }
 
-// follow goes through one partition's changes.
-func (a *accounting) follow(t, p int, moves []move) {
-	book, topic := &a.topics[t].partitions[p], &a.topics[t]
-	for _, m := range moves {
+// replayPartition replays the metadata changes of partition p of topic t. It counts elections and
+// ISR changes and builds the partition's state intervals.
+func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
+	pl, topic := &a.topics[t].partitions[p], &a.topics[t]
+	for _, m := range changes {
 		if m.at < 0 {
 			continue
 		}
 		elected, unclean := m.change.Election()
 		switch {
 		case unclean:
-			topic.unclean++
+			topic.uncleanElections++
 		case elected:
-			topic.clean++
+			topic.cleanElections++
 		}
-		if m.change.Shrinks() {
-			topic.shrinks++
+		if m.change.ShrinksISR() {
+			topic.isrShrinks++
 		}
-		if m.change.Expands() {
-			topic.expands++
+		if m.change.ExpandsISR() {
+			topic.isrExpansions++
 		}
 	}
-	a.failovers(topic, moves)
-	moments := []instant{0}
-	for _, m := range moves {
-		moments = append(moments, max(m.at, 0))
+	a.measureFailovers(topic, changes)
+	boundaries := []runTime{0}
+	for _, m := range changes {
+		boundaries = append(boundaries, max(m.at, 0))
 	}
-	moments = append(moments, a.world.moments...)
-	slices.Sort(moments)
+	boundaries = append(boundaries, a.faults.changeTimes...)
+	slices.Sort(boundaries)
 	next := 0
-	state := metadatalog.Registration{Leader: metadatalog.NoLeader}
-	for _, at := range slices.Compact(moments) {
+	state := metadatalog.PartitionRegistration{Leader: metadatalog.NoLeader}
+	for _, at := range slices.Compact(boundaries) {
 		if at < 0 || at >= a.end {
 			continue
 		}
-		for next < len(moves) && moves[next].at <= at {
-			state = moves[next].change.Registration
+		for next < len(changes) && changes[next].at <= at {
+			state = changes[next].change.PartitionRegistration
 			next++
 		}
-		book.spans = append(book.spans, a.assess(t, at, &state))
+		pl.intervals = append(pl.intervals, a.newStateInterval(t, at, &state))
 	}
-	for i := range book.spans {
+	for i := range pl.intervals {
 		until := a.end
-		if i+1 < len(book.spans) {
-			until = book.spans[i+1].from
+		if i+1 < len(pl.intervals) {
+			until = pl.intervals[i+1].from
 		}
-		book.charge(&book.spans[i], until, a.load)
+		pl.addIntervalTime(&pl.intervals[i], until, a.loadEnd)
 	}
 }
 
-// assess says what a registration means at an instant.
-func (a *accounting) assess(topic int, at instant, r *metadatalog.Registration) span {
-	w := &a.world
-	s := span{from: at, leader: r.Leader, epoch: r.LeaderEpoch, deaf: true}
-	is := tally.Registered{Replicas: len(r.Replicas), Adding: len(r.Adding), InSync: len(r.ISR), MinISR: a.minISR(topic, at), All: a.topics[topic].all}
-	if leader := int(r.Leader); r.Leader != metadatalog.NoLeader && w.leads(leader, at) {
-		is.Led = true
-		is.Answers = w.answers(leader, at) && w.reachable(clients, leader, at)
-		s.deaf = !is.Answers
+// newStateInterval returns the partition state that results from registration r and the faults
+// active at the given time.
+func (a *runAnalyzer) newStateInterval(topic int, at runTime, r *metadatalog.PartitionRegistration) stateInterval {
+	w := &a.faults
+	s := stateInterval{from: at, leader: r.Leader, epoch: r.LeaderEpoch, unresponsive: true}
+	state := tally.PartitionState{Replicas: len(r.Replicas), AddingReplicas: len(r.AddingReplicas), InSync: len(r.ISR), MinISR: a.minISRAt(topic, at), AcksAll: a.topics[topic].hasAcksAll}
+	if leader := int(r.Leader); r.Leader != metadatalog.NoLeader && w.canLead(leader, at) {
+		state.HasLeader = true
+		state.LeaderResponds = w.isResponsive(leader, at) && w.isReachable(clientsNodeID, leader, at)
+		s.unresponsive = !state.LeaderResponds
 		for _, b := range r.ISR {
-			if int(b) != leader && (!w.answers(int(b), at) || !w.reachable(int(b), leader, at)) {
-				is.Silent = true
+			if int(b) != leader && (!w.isResponsive(int(b), at) || !w.isReachable(int(b), leader, at)) {
+				state.HasUnresponsiveFollower = true
 			}
 		}
 	}
-	s.Standing = is.Standing()
+	s.PartitionHealth = state.Health()
 	return s
 }
 
-// charge adds a span's time to what was the case in it. Writes are offered until
-// the load ends, and only then missed.
-func (b *partitionBook) charge(s *span, until, load instant) {
+// addIntervalTime adds the length of s to the total of each unhealthy state that s was in.
+// Unavailability counts only until loadEnd, because no writes are attempted after that.
+func (b *partitionLedger) addIntervalTime(s *stateInterval, until, loadEnd runTime) {
 	length := until - s.from
 	if s.Leaderless {
-		b.leaderless += length
+		b.leaderlessTime += length
 	}
 	if s.UnderReplicated {
-		b.underReplicated += length
+		b.underReplicatedTime += length
 	}
 	if s.UnderMinISR {
-		b.underMinISR += length
+		b.underMinISRTime += length
 	}
 	if s.Unavailable {
-		b.unavailable += max(0, min(until, load)-s.from)
+		b.unavailableTime += max(0, min(until, loadEnd)-s.from)
 	}
 }
 
-// failovers takes the time from each transition to a partition's leader until another
-// is registered. A leader that recovers first ends the wait.
-func (a *accounting) failovers(topic *topicBook, moves []move) {
+// measureFailovers records the time from each failure of a partition's leader until a new leader is
+// registered. Nothing is recorded if the old leader recovers first.
+func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionChange) {
 	leader := metadatalog.NoLeader
-	since, broken := instant(0), false
+	failedAt, leaderFailed := runTime(0), false
 	next := 0
-	transitions := func(until instant) {
-		for ; next < len(a.world.transitions) && a.world.transitions[next].at <= until; next++ {
-			b := &a.world.transitions[next]
+	applyTransitions := func(until runTime) {
+		for ; next < len(a.faults.transitions) && a.faults.transitions[next].at <= until; next++ {
+			b := &a.faults.transitions[next]
 			switch {
 			case int32(b.node) != leader:
-			case b.healed:
-				broken = false
-			case !broken:
-				since, broken = b.at, true
+			case b.recovered:
+				leaderFailed = false
+			case !leaderFailed:
+				failedAt, leaderFailed = b.at, true
 			}
 		}
 	}
-	for _, m := range moves {
-		transitions(m.at)
+	for _, m := range changes {
+		applyTransitions(m.at)
 		c := m.change
-		if broken && c.Leader != metadatalog.NoLeader && c.LeaderEpoch != c.Before.LeaderEpoch {
-			topic.failover.Add(int64(m.at-since), 1)
-			broken = false
+		if leaderFailed && c.Leader != metadatalog.NoLeader && c.LeaderEpoch != c.Previous.LeaderEpoch {
+			topic.failoverTimes.Add(int64(m.at-failedAt), 1)
+			leaderFailed = false
 		}
 		leader = c.Leader
 	}
 }
 
-// fencings counts the brokers whose session timed out. One that stops in good
-// order is fenced too when it is released; that is none.
-func (a *accounting) fencings() (n int64) {
+// countFencings returns how many times a broker was fenced because its session timed out. It
+// excludes the fencing that completes a controlled shutdown.
+func (a *runAnalyzer) countFencings() (n int64) {
 	linger := a.spec.Clusters[0].Config.QuorumAppendLinger
-	for i := range a.o.History.Changes {
-		c := &a.o.History.Changes[i]
-		if at := a.at(c.At); c.Kind == metadatalog.BrokerFenced && !c.Stopping && at >= 0 && at+linger <= a.end {
+	for i := range a.observed.MetadataHistory.Changes {
+		c := &a.observed.MetadataHistory.Changes[i]
+		if at := a.toRunTime(c.At); c.Kind == metadatalog.BrokerFenced && !c.InControlledShutdown && at >= 0 && at+linger <= a.end {
 			n++
 		}
 	}
 	return n
 }
 
-// at is the span of an instant; instants must not fall.
-func (b *partitionBook) at(now instant) *span {
-	for b.atSpan+1 < len(b.spans) && b.spans[b.atSpan+1].from <= now {
-		b.atSpan++
+// intervalAt returns the state interval that contains now. Successive calls must not go back in
+// time.
+func (b *partitionLedger) intervalAt(now runTime) *stateInterval {
+	for b.intervalIndex+1 < len(b.intervals) && b.intervals[b.intervalIndex+1].from <= now {
+		b.intervalIndex++
 	}
-	return &b.spans[b.atSpan]
+	return &b.intervals[b.intervalIndex]
 }
 
-// advance brings the high watermark up to an instant: what the registered leader
-// last said. A former leader that does not know it yet is not heard.
-func (b *partitionBook) advance(now instant) {
-	for b.nextHW < len(b.marks) && b.marks[b.nextHW].at <= now {
-		m := &b.marks[b.nextHW]
+// advanceWatermark sets hw to the latest high watermark from the registered leader as of now. It
+// ignores reports from a former leader that has not yet learned of its replacement.
+func (b *partitionLedger) advanceWatermark(now runTime) {
+	for b.nextWatermark < len(b.watermarks) && b.watermarks[b.nextWatermark].at <= now {
+		m := &b.watermarks[b.nextWatermark]
 		switch {
-		case m.read:
+		case m.inferred:
 			b.hw = max(b.hw, m.hw)
-		case m.at < 0 || b.at(m.at).leader == m.leader:
+		case m.at < 0 || b.intervalAt(m.at).leader == m.leader:
 			b.hw = m.hw
 		}
-		b.nextHW++
+		b.nextWatermark++
 	}
-	b.at(now)
+	b.intervalAt(now)
 }
 
-// learnFromReads adds what group members were handed to the high watermarks: what
-// was asked for comes every 50 ms, and in the meantime a member may have read all
-// that a jump of the high watermark has made visible. A read from a former leader
-// tells nothing; it is one if the registered leader's next mark is below it.
-func (b *partitionBook) learnFromReads() {
-	byTime := func(x, y mark) int { return compare(x.at, y.at) }
-	slices.SortStableFunc(b.reads, byTime)
-	var learnt []mark
+// mergeInferredWatermarks adds the high watermarks inferred from consumer polls to the reported
+// ones. High watermarks are polled only every 50 ms, and in that time a consumer may read
+// everything that a jump of the high watermark made visible. A read from a former leader is
+// discarded; it is recognized by the registered leader's next high watermark being lower.
+func (b *partitionLedger) mergeInferredWatermarks() {
+	byTime := func(x, y observedWatermark) int { return compareTimes(x.at, y.at) }
+	slices.SortStableFunc(b.inferredWatermarks, byTime)
+	var accepted []observedWatermark
 	next, current := 0, 0
-	for _, r := range b.reads {
-		for current+1 < len(b.spans) && b.spans[current+1].from <= r.at {
+	for _, r := range b.inferredWatermarks {
+		for current+1 < len(b.intervals) && b.intervals[current+1].from <= r.at {
 			current++
 		}
-		for next < len(b.marks) && (b.marks[next].at < r.at || b.marks[next].leader != b.spans[current].leader) {
+		for next < len(b.watermarks) && (b.watermarks[next].at < r.at || b.watermarks[next].leader != b.intervals[current].leader) {
 			next++
 		}
-		if next < len(b.marks) && b.marks[next].hw >= r.hw {
-			learnt = append(learnt, r)
+		if next < len(b.watermarks) && b.watermarks[next].hw >= r.hw {
+			accepted = append(accepted, r)
 		}
 	}
-	b.marks = append(b.marks, learnt...)
-	slices.SortStableFunc(b.marks, byTime)
-	b.reads = nil
+	b.watermarks = append(b.watermarks, accepted...)
+	slices.SortStableFunc(b.watermarks, byTime)
+	b.inferredWatermarks = nil
 }
 
-// sum is the topic's part of the sheet.
-func (t *topicBook) sum() tally.Topic {
-	s := tally.Topic{Clean: t.clean, Unclean: t.unclean, Shrinks: t.shrinks, Expands: t.expands, Failover: &t.failover}
+// counts returns the topic's statistics, aggregated over its partitions.
+func (t *topicLedger) counts() tally.Topic {
+	s := tally.Topic{CleanElections: t.cleanElections, UncleanElections: t.uncleanElections, ISRShrinks: t.isrShrinks, ISRExpands: t.isrExpansions, Failover: &t.failoverTimes}
 	for p := range t.partitions {
 		b := &t.partitions[p]
-		s.Stall = max(s.Stall, b.stall)
-		s.Leaderless += b.leaderless
-		s.UnderReplicated += b.underReplicated
-		s.UnderMinISR += b.underMinISR
-		s.Unavailable += b.unavailable
+		s.Stall = max(s.Stall, b.longestStall)
+		s.Leaderless += b.leaderlessTime
+		s.UnderReplicated += b.underReplicatedTime
+		s.UnderMinISR += b.underMinISRTime
+		s.Unavailable += b.unavailableTime
 	}
 	return s
 }

@@ -11,60 +11,61 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A fate is how a record ended for its producer.
-type fate uint8
+// A sendStatus is the outcome of a record from its producer's point of view.
+type sendStatus uint8
 
 const (
-	open    fate = iota // with the application or in the client
-	acked               // reported a success; acks=0: handed to the network
-	failed              // reported failed
-	dropped             // the client's buffer was full
-	crashed             // the producer died first, or was not there
+	sendPending sendStatus = iota // still queued in the application or in the Kafka client
+	sendAcked                     // reported as sent; with acks=0, written to the network
+	sendFailed                    // the client reported an error
+	sendDropped                   // dropped because the client's buffer was full
+	sendCrashed                   // the producer crashed first or was not running
 )
 
-// nowhere is an offset or a partition that is not known.
-const nowhere = -1
+// unknownIndex marks an offset or a partition number that is not known.
+const unknownIndex = -1
 
-// A record is one record of the scenario.
+// A record tracks one generated record from its creation to its final outcome.
 type record struct {
-	intended  instant
-	waiting   instant // in the client since then
-	settled   instant // acknowledged, failed or crashed then
-	delivered instant // the last group that reads it has processed it then, if all have
-	offset    int64   // where its leader appended it, or a group read it; nowhere
-	producer  uint16
-	topic     uint16
-	partition int32 // nowhere: not known
-	fate      fate
-	sent      bool   // some life of its producer has handed it over
-	handed    bool   // it has done so before the run ended
-	copies    uint8  // in the final log, at most 255
-	done      uint32 // groups that processed it, by the bit of the group
-	through   uint32 // groups whose copy of it was read by all who read that; of a copy itself not 0
-	passage   passage
+	scheduledAt    runTime
+	enqueuedAt     runTime // when the record entered the client's buffer
+	completedAt    runTime // when the send was acknowledged, failed or lost in a crash
+	deliveredAt    runTime // when the last group processed the record; valid once all have
+	offset         int64   // offset from the acknowledgement or from a consumer, or unknownIndex
+	producer       uint16
+	topic          uint16
+	partition      int32 // partition number, or unknownIndex
+	status         sendStatus
+	sent           bool   // the producer passed the record to the Kafka client
+	sentBeforeEnd  bool   // the record was passed to the client before the run ended
+	timesInLog     uint8  // occurrences in the final log, capped at 255
+	processedMask  uint32 // bit mask of the groups that processed the record
+	forwardedMask  uint32 // groups whose forwarded record was fully consumed; on a forwarded record, nonzero once it was
+	forwardOutcome forwardOutcome
 }
 
-// A producerBook is what is known of a producer.
-type producerBook struct {
-	instances [][]record // by instance and sequence
-	sum       tally.Records
-	latency   stats.Sketch
-	late      stats.Sketch // how long the load generator took for itself
+// A producerLedger holds the records and the statistics of one producer.
+type producerLedger struct {
+	instances      [][]record // indexed by instance and sequence number
+	counts         tally.RecordCounts
+	latency        stats.Sketch
+	generatorDelay stats.Sketch // delay added by the load generator itself
 }
 
-// A lifeBook is what a life of a producer process has told of one instance.
-type lifeBook struct {
-	any         bool
-	first, next uint64 // sequences handed over: [first, next)
-	ended       bool
-	rest        uint64 // the first that it had and did not hand over, as its last words have it
+// A sendProgress tracks which records one incarnation of a producer process sent for one producer
+// instance.
+type sendProgress struct {
+	hasSent                     bool
+	firstSequence, nextSequence uint64 // the range [firstSequence, nextSequence) was sent
+	ended                       bool
+	firstUnsent                 uint64 // first unsent sequence number, from the journal's Ended entry
 }
 
-// record finds a record by its id; nil when the scenario has none of that name.
-func (a *accounting) record(id journal.ID) *record {
+// recordByID returns the record with the given ID, or nil if the run has no such record.
+func (a *runAnalyzer) recordByID(id journal.RecordID) *record {
 	if int(id.Producer) >= len(a.producers) {
-		if c, known := a.byID[id]; known {
-			return &a.copies[c].record
+		if c, known := a.forwardedByID[id]; known {
+			return &a.forwarded[c].record
 		}
 		return nil
 	}
@@ -75,12 +76,12 @@ func (a *accounting) record(id journal.ID) *record {
 	return &p.instances[id.Instance][id.Sequence]
 }
 
-// readProducers reads what became of every record as its producer knows it.
-func (a *accounting) readProducers() error {
-	if len(a.o.Offered) != len(a.spec.Producers) {
+// readProducers reads the send status of every record from the producers' journals.
+func (a *runAnalyzer) readProducers() error {
+	if len(a.observed.ScheduledTimes) != len(a.spec.Producers) {
 		return fmt.Errorf("what the scenario offers to its %d producers is missing", len(a.spec.Producers))
 	}
-	a.producers = make([]producerBook, len(a.spec.Producers))
+	a.producers = make([]producerLedger, len(a.spec.Producers))
 	for p := range a.spec.Producers {
 		if err := a.readProducer(p); err != nil {
 			return fmt.Errorf("producer %s: %w", a.spec.Producers[p].Name, err)
@@ -89,43 +90,43 @@ func (a *accounting) readProducers() error {
 	return nil
 }
 
-func (a *accounting) readProducer(p int) error {
-	book := &a.producers[p]
-	for _, times := range a.o.Offered[p] {
+func (a *runAnalyzer) readProducer(p int) error {
+	pl := &a.producers[p]
+	for _, times := range a.observed.ScheduledTimes[p] {
 		list := make([]record, len(times))
 		for k, at := range times {
 			list[k] = record{
-				intended: at, settled: a.end, offset: nowhere, partition: nowhere,
+				scheduledAt: at, completedAt: a.end, offset: unknownIndex, partition: unknownIndex,
 				producer: uint16(p), topic: uint16(a.spec.Producers[p].Topic),
 			}
 		}
-		book.instances = append(book.instances, list)
+		pl.instances = append(pl.instances, list)
 	}
-	files := a.writers(p)
+	files := a.producerJournals(p)
 	if len(files) == 0 {
 		return errors.New("it has left no journal")
 	}
 	for k, file := range files {
-		lives := make([]lifeBook, len(book.instances))
-		leaving, err := a.readHandovers(p, file, lives)
+		progress := make([]sendProgress, len(pl.instances))
+		leaving, err := a.readSends(p, file, progress)
 		if err != nil {
 			return err
 		}
-		if k == 0 && slices.ContainsFunc(lives, func(l lifeBook) bool { return l.first > 0 }) {
-			a.disturbed("producer %s was not there when the load began", a.spec.Producers[p].Name)
+		if k == 0 && slices.ContainsFunc(progress, func(l sendProgress) bool { return l.firstSequence > 0 }) {
+			a.addDisturbance("producer %s was not there when the load began", a.spec.Producers[p].Name)
 		}
 		if err := a.readOutcomes(p, file); err != nil {
 			return err
 		}
-		a.endLife(p, file, lives, leaving, k == len(files)-1)
+		a.finishIncarnation(p, file, progress, leaving, k == len(files)-1)
 	}
 	a.countProducer(p)
 	return nil
 }
 
-// readHandovers notes the records of a life that were handed to the client, and its
-// last words.
-func (a *accounting) readHandovers(p int, file *journal.File, lives []lifeBook) (leaving bool, err error) {
+// readSends marks the records that one producer incarnation passed to its client and reads the
+// incarnation's shutdown entries. leaving reports whether the process began a clean shutdown.
+func (a *runAnalyzer) readSends(p int, file *journal.File, progress []sendProgress) (leaving bool, err error) {
 	for k := range file.Entries {
 		e := &file.Entries[k]
 		if e.Kind == journal.Leaving {
@@ -134,163 +135,164 @@ func (a *accounting) readHandovers(p int, file *journal.File, lives []lifeBook) 
 		if e.Kind != journal.Sent && e.Kind != journal.Ended {
 			continue
 		}
-		if int(e.ID.Producer) != p || int(e.ID.Instance) >= len(lives) {
+		if int(e.ID.Producer) != p || int(e.ID.Instance) >= len(progress) {
 			return false, fmt.Errorf("its journal tells of producer %d, instance %d", e.ID.Producer, e.ID.Instance)
 		}
-		l := &lives[e.ID.Instance]
+		l := &progress[e.ID.Instance]
 		if e.Kind == journal.Ended {
-			l.ended, l.rest, leaving = true, e.ID.Sequence, true
+			l.ended, l.firstUnsent, leaving = true, e.ID.Sequence, true
 			continue
 		}
-		if err := a.handOver(e, l); err != nil {
+		if err := a.markSent(e, l); err != nil {
 			return false, fmt.Errorf("instance %d: %w", e.ID.Instance, err)
 		}
 	}
 	return leaving, nil
 }
 
-// handOver notes one record that was handed to the client.
-func (a *accounting) handOver(e *journal.Entry, l *lifeBook) error {
-	r := a.record(e.ID)
+// markSent validates a Sent journal entry and marks its record as passed to the client.
+func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
+	r := a.recordByID(e.ID)
 	switch {
 	case r == nil:
 		return fmt.Errorf("it sent record %d, which the scenario has not", e.ID.Sequence)
-	case a.nanos(e.Intended) != r.intended:
-		return fmt.Errorf("record %d was due at %s by its journal and at %s by the scenario", e.ID.Sequence, a.nanos(e.Intended), r.intended)
+	case a.unixToRunTime(e.ScheduledAt) != r.scheduledAt:
+		return fmt.Errorf("record %d was due at %s by its journal and at %s by the scenario", e.ID.Sequence, a.unixToRunTime(e.ScheduledAt), r.scheduledAt)
 	case r.sent:
 		return fmt.Errorf("it sent record %d twice", e.ID.Sequence)
-	case l.any && e.ID.Sequence != l.next:
-		return fmt.Errorf("it sent record %d after record %d", e.ID.Sequence, l.next-1)
+	case l.hasSent && e.ID.Sequence != l.nextSequence:
+		return fmt.Errorf("it sent record %d after record %d", e.ID.Sequence, l.nextSequence-1)
 	}
-	if !l.any {
-		l.any, l.first = true, e.ID.Sequence
+	if !l.hasSent {
+		l.hasSent, l.firstSequence = true, e.ID.Sequence
 	}
-	l.next = e.ID.Sequence + 1
-	r.waiting = a.nanos(e.At)
-	r.sent, r.handed = true, r.waiting <= a.end
-	if r.handed {
-		a.producers[e.ID.Producer].late.Add(max(0, e.Late), 1)
+	l.nextSequence = e.ID.Sequence + 1
+	r.enqueuedAt = a.unixToRunTime(e.At)
+	r.sent, r.sentBeforeEnd = true, r.enqueuedAt <= a.end
+	if r.sentBeforeEnd {
+		a.producers[e.ID.Producer].generatorDelay.Add(max(0, e.GeneratorDelay), 1)
 	}
 	return nil
 }
 
-// readOutcomes notes what the client reported of its records.
-func (a *accounting) readOutcomes(p int, file *journal.File) error {
+// readOutcomes applies the send results that the client reported in a producer's journal.
+func (a *runAnalyzer) readOutcomes(p int, file *journal.File) error {
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		if e.Kind != journal.Acked && e.Kind != journal.Failed && e.Kind != journal.Admitted {
+		if e.Kind != journal.Acked && e.Kind != journal.Failed && e.Kind != journal.Buffered {
 			continue
 		}
-		r := a.record(e.ID)
+		r := a.recordByID(e.ID)
 		if r == nil || int(e.ID.Producer) != p || !r.sent {
 			return fmt.Errorf("record %d of instance %d was %s and never sent", e.ID.Sequence, e.ID.Instance, e.Kind)
 		}
-		at := a.nanos(e.At)
-		if e.Kind == journal.Admitted {
-			r.waiting = at
+		at := a.unixToRunTime(e.At)
+		if e.Kind == journal.Buffered {
+			r.enqueuedAt = at
 			continue
 		}
 		if e.Partition >= 0 {
 			r.partition = e.Partition
 		}
 		if at > a.end {
-			continue // it was under way when the run ended
+			continue // the record was still in flight when the run ended
 		}
-		if r.fate != open {
+		if r.status != sendPending {
 			return fmt.Errorf("record %d of instance %d ended twice", e.ID.Sequence, e.ID.Instance)
 		}
 		switch {
 		case e.Kind == journal.Acked:
-			r.fate, r.settled, r.offset = acked, at, e.Offset
+			r.status, r.completedAt, r.offset = sendAcked, at, e.Offset
 		case e.Code == journal.CodeCanceled || e.Code == journal.CodeClosed:
-			// The client did not give it up: it was told to leave.
+			// The record stays pending: the send was canceled by the shutdown and did not fail.
 		case e.Code == journal.CodeBufferFull:
-			r.fate, r.settled = dropped, at
+			r.status, r.completedAt = sendDropped, at
 		default:
-			r.fate, r.settled = failed, at
+			r.status, r.completedAt = sendFailed, at
 		}
 	}
 	return nil
 }
 
-// endLife ends what a life has left open if it was killed, and after the last one
-// what nobody handed over: it came while no process was there, or else it waits
-// outside the client.
-func (a *accounting) endLife(p int, file *journal.File, lives []lifeBook, leaving, last bool) {
-	death := a.end
+// finishIncarnation marks the pending records of a killed producer incarnation as lost in the
+// crash. After the last incarnation it also classifies the records that were never sent: they are
+// lost if they were generated while no process was running, and otherwise still queued in the
+// application.
+func (a *runAnalyzer) finishIncarnation(p int, file *journal.File, progress []sendProgress, leaving, isLast bool) {
+	crashTime := a.end
 	if !leaving {
-		death = a.death(p, file)
+		crashTime = a.producerCrashTime(p, file)
 	}
 	for i, list := range a.producers[p].instances {
-		l := &lives[i]
-		for k := l.first; k < l.next && !leaving; k++ {
-			if r := &list[k]; r.fate == open {
-				r.fate, r.settled = crashed, death
+		l := &progress[i]
+		for k := l.firstSequence; k < l.nextSequence && !leaving; k++ {
+			if r := &list[k]; r.status == sendPending {
+				r.status, r.completedAt = sendCrashed, crashTime
 			}
 		}
-		if !last {
+		if !isLast {
 			continue
 		}
-		rest := uint64(len(list))
+		firstUnsent := uint64(len(list))
 		switch {
 		case l.ended:
-			rest = min(l.rest, rest)
+			firstUnsent = min(l.firstUnsent, firstUnsent)
 		case leaving:
-			rest = l.next
+			firstUnsent = l.nextSequence
 		}
-		for k := range list[:rest] {
+		for k := range list[:firstUnsent] {
 			if r := &list[k]; !r.sent {
-				r.fate = crashed
+				r.status = sendCrashed
 			}
 		}
 	}
 }
 
-// death is when a producer process without last words died.
-func (a *accounting) death(p int, file *journal.File) instant {
+// producerCrashTime returns when a producer process that did not shut down cleanly died.
+func (a *runAnalyzer) producerCrashTime(p int, file *journal.File) runTime {
 	if file.Header.Role == journal.RoleService {
-		at, _ := a.instanceDeath(file)
+		at, _ := a.instanceCrashTime(file)
 		return at
 	}
-	last := a.lastEntry(file)
-	at, expected := a.killed(scenario.ProducerCrash, last, func(t *scenario.Target) bool { return t.Producer == p })
+	last := a.lastEntryTime(file)
+	at, expected := a.findKillTime(scenario.ProducerCrash, last, func(t *scenario.Target) bool { return t.Producer == p })
 	if !expected {
-		a.disturbed("producer %s died unasked at %s", a.spec.Producers[p].Name, last)
+		a.addDisturbance("producer %s died unasked at %s", a.spec.Producers[p].Name, last)
 		return last
 	}
 	return at
 }
 
-// lastEntry is the time of a journal's last entry, the scenario's time 0 if it has
-// none.
-func (a *accounting) lastEntry(file *journal.File) instant {
+// lastEntryTime returns the time of a journal's last entry, or 0 if the journal is empty.
+func (a *runAnalyzer) lastEntryTime(file *journal.File) runTime {
 	if n := len(file.Entries); n > 0 {
-		return a.nanos(file.Entries[n-1].At)
+		return a.unixToRunTime(file.Entries[n-1].At)
 	}
 	return 0
 }
 
-// countProducer counts what needs no look at any log: what was generated and
-// acknowledged, and how long that took, of records made after the warm-up.
-func (a *accounting) countProducer(p int) {
-	book := &a.producers[p]
-	for _, list := range book.instances {
-		book.sum.Generated += int64(len(list))
+// countProducer computes the producer statistics that do not depend on the logs: the numbers of
+// generated and acknowledged records, and the produce latency of records generated after the
+// warm-up.
+func (a *runAnalyzer) countProducer(p int) {
+	pl := &a.producers[p]
+	for _, list := range pl.instances {
+		pl.counts.Generated += int64(len(list))
 		for k := range list {
 			r := &list[k]
-			if r.fate != acked {
+			if r.status != sendAcked {
 				continue
 			}
-			book.sum.Acked++
-			if r.intended >= a.warm {
-				book.latency.Add(max(0, int64(r.settled-r.intended)), 1)
+			pl.counts.Acked++
+			if r.scheduledAt >= a.warmupEnd {
+				pl.latency.Add(max(0, int64(r.completedAt-r.scheduledAt)), 1)
 			}
 		}
 	}
 }
 
-// each calls visit with every record of every producer.
-func (a *accounting) each(visit func(p int, r *record)) {
+// eachRecord calls visit for every record of every producer.
+func (a *runAnalyzer) eachRecord(visit func(p int, r *record)) {
 	for p := range a.producers {
 		for _, list := range a.producers[p].instances {
 			for k := range list {
@@ -300,20 +302,20 @@ func (a *accounting) each(visit func(p int, r *record)) {
 	}
 }
 
-// recordTimes are when all records came into being, and when those were that are
-// acknowledged and delivered; all ascending.
-func (a *accounting) recordTimes() (intended, settled, delivered []instant) {
-	a.each(func(_ int, r *record) {
-		intended = append(intended, r.intended)
-		if r.fate == acked {
-			settled = append(settled, r.settled)
+// recordTimes returns the times at which records were generated, acknowledged and delivered. Each
+// list is sorted in ascending order.
+func (a *runAnalyzer) recordTimes() (generatedTimes, ackTimes, deliveryTimes []runTime) {
+	a.eachRecord(func(_ int, r *record) {
+		generatedTimes = append(generatedTimes, r.scheduledAt)
+		if r.status == sendAcked {
+			ackTimes = append(ackTimes, r.completedAt)
 		}
-		if mask := a.topics[r.topic].mask; mask != 0 && r.done&mask == mask {
-			delivered = append(delivered, r.delivered)
+		if mask := a.topics[r.topic].groupMask; mask != 0 && r.processedMask&mask == mask {
+			deliveryTimes = append(deliveryTimes, r.deliveredAt)
 		}
 	})
-	slices.Sort(intended)
-	slices.Sort(settled)
-	slices.Sort(delivered)
-	return intended, settled, delivered
+	slices.Sort(generatedTimes)
+	slices.Sort(ackTimes)
+	slices.Sort(deliveryTimes)
+	return generatedTimes, ackTimes, deliveryTimes
 }

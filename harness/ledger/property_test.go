@@ -16,7 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const random = `
+const randomRunScenario = `
 scenario: random
 duration: 10 s
 drain: 5 s
@@ -37,144 +37,145 @@ faults:
   - {at: 5 s, kind: consumer_crash, target: member 1 of g}
 `
 
-// A draw makes a random run.
-type draw struct {
-	*story
+// A randomRun generates the observations of a random run.
+type randomRun struct {
+	*syntheticRun
 	rng *rand.Rand
 }
 
-func (d *draw) chance(percent int) bool { return d.rng.IntN(100) < percent }
+func (d *randomRun) withProbability(percent int) bool { return d.rng.IntN(100) < percent }
 
-// TestEveryRecordHasOneEnd: whatever journals and logs say, if they do not
-// contradict themselves then records are conserved, in all and for each producer
-// and topic, and the order of the journals does not matter.
-func TestEveryRecordHasOneEnd(t *testing.T) {
+// TestEveryRecordHasExactlyOneOutcome checks that, for any consistent journals and logs, records
+// are conserved in total, per producer and per topic, and that the order of the journals does not
+// affect the result.
+func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 	t.Parallel()
-	for seed := range effort.Choose[uint64](30, 100, 3000) {
-		d := &draw{tellOf(t, random), rand.New(rand.NewPCG(seed, 1))}
-		d.producers()
-		d.logs()
-		d.groups()
-		r, err := ledger.Account(d.o)
+	for seed := range effort.ByTestMode[uint64](30, 100, 3000) {
+		d := &randomRun{newRunFromYAML(t, randomRunScenario), rand.New(rand.NewPCG(seed, 1))}
+		d.generateProducers()
+		d.generateLogs()
+		d.generateGroups()
+		r, err := ledger.Analyze(d.observed)
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if err := result.Conserved(r); err != nil {
+		if err := result.CheckConservation(r); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		d.check(seed, telling{t, r})
-		slices.Reverse(d.o.Journals)
-		again, err := ledger.Account(d.o)
+		d.checkInvariants(seed, testResult{t, r})
+		slices.Reverse(d.observed.Journals)
+		reversed, err := ledger.Analyze(d.observed)
 		if err != nil {
 			t.Fatalf("seed %d, journals reversed: %v", seed, err)
 		}
-		if diff := cmp.Diff(r.Series, again.Series, cmpopts.EquateNaNs()); diff != "" {
+		if diff := cmp.Diff(r.Series, reversed.Series, cmpopts.EquateNaNs()); diff != "" {
 			t.Fatalf("seed %d, journals reversed:\n%s", seed, diff)
 		}
 		for i, o := range r.Observations {
-			if p := again.Observations[i]; o.Name != p.Name || o.Value != p.Value || o.Numerator != p.Numerator || !o.Distribution.Equal(p.Distribution) {
+			if p := reversed.Observations[i]; o.Name != p.Name || o.Value != p.Value || o.Numerator != p.Numerator || !o.Distribution.Equal(p.Distribution) {
 				t.Fatalf("seed %d, journals reversed: %+v, before %+v", seed, p, o)
 			}
 		}
 	}
 }
 
-// check compares the sums of the parts with the whole, and the counts with what
-// they cannot exceed.
-func (d *draw) check(seed uint64, got telling) {
+// checkInvariants checks that the per-topic and per-producer counts add up to the totals, and that
+// the counts stay within their bounds.
+func (d *randomRun) checkInvariants(seed uint64, got testResult) {
 	d.Helper()
-	value := func(name string) float64 { return got.seen(name).Value }
+	value := func(name string) float64 { return got.observation(name).Value }
 	for _, name := range append(result.LostNames(), "records.generated", "records.delivered", "records.in_flight_at_end", "records.acked", "records.truncated", "records.phantom", "records.duplicated.produced") {
 		byTopic := value(name+"{topic=a}") + value(name+"{topic=b}")
 		byProducer := value(name+"{producer=p}") + value(name+"{producer=q}") + value(name+"{producer=r}")
-		if whole := value(name); byTopic != whole || byProducer != whole {
-			d.Fatalf("seed %d: %s is %v, by topic %v, by producer %v", seed, name, whole, byTopic, byProducer)
+		if total := value(name); byTopic != total || byProducer != total {
+			d.Fatalf("seed %d: %s is %v, by topic %v, by producer %v", seed, name, total, byTopic, byProducer)
 		}
 	}
 	generated := 0
-	for _, p := range d.o.Offered {
+	for _, p := range d.observed.ScheduledTimes {
 		for _, list := range p {
 			generated += len(list)
 		}
 	}
-	copies, logged := 0, map[journal.ID]bool{}
-	for _, log := range d.o.Logs {
+	logEntries, logged := 0, map[journal.RecordID]bool{}
+	for _, log := range d.observed.Logs {
 		for _, r := range log {
-			copies++
+			logEntries++
 			logged[r.ID] = true
 		}
 	}
-	if value("records.generated") != float64(generated) || value("records.duplicated.produced") != float64(copies-len(logged)) {
+	if value("records.generated") != float64(generated) || value("records.duplicated.produced") != float64(logEntries-len(logged)) {
 		d.Fatalf("seed %d: generated %v of %d, duplicated %v of %d", seed, value("records.generated"), generated,
-			value("records.duplicated.produced"), copies-len(logged))
+			value("records.duplicated.produced"), logEntries-len(logged))
 	}
 	if value("records.lost.acked") > value("records.truncated") || value("records.lost.unconfirmed{producer=p}") > 0 {
 		d.Fatalf("seed %d: lost %v of %v truncated", seed, value("records.lost.acked"), value("records.truncated"))
 	}
 }
 
-// producers lets every producer live once or twice; of each record something
-// becomes.
-func (d *draw) producers() {
-	d.o.Faults = []ledger.Applied{
-		{Index: 0, At: zero().Add(3 * time.Second), Healed: zero().Add(5 * time.Second)},
-		{Index: 1, At: zero().Add(5 * time.Second)},
+// generateProducers generates one or two incarnations of each producer, with a random outcome for
+// each record.
+func (d *randomRun) generateProducers() {
+	d.observed.Faults = []ledger.AppliedFault{
+		{Index: 0, At: runStartTime().Add(3 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)},
+		{Index: 1, At: runStartTime().Add(5 * time.Second)},
 	}
-	for p := range d.o.Spec.Producers {
-		lives := 1
+	for p := range d.observed.Spec.Producers {
+		incarnations := 1
 		if p == 0 {
-			lives = 1 + d.rng.IntN(2)
+			incarnations = 1 + d.rng.IntN(2)
 		}
-		for i := range d.o.Offered[p] {
+		for i := range d.observed.ScheduledTimes[p] {
 			n := d.rng.IntN(40)
 			for k := range n {
-				d.o.Offered[p][i] = append(d.o.Offered[p][i], 10*time.Second*time.Duration(k)/time.Duration(n))
+				d.observed.ScheduledTimes[p][i] = append(d.observed.ScheduledTimes[p][i], 10*time.Second*time.Duration(k)/time.Duration(n))
 			}
 		}
-		for number := range lives {
-			l := d.life(journal.RoleProducer, p, 0, number)
-			killed := p == 0 && number == 0
+		for incarnation := range incarnations {
+			l := d.addJournal(journal.RoleProducer, p, 0, incarnation)
+			killed := p == 0 && incarnation == 0
 			from, to := time.Duration(0), 12*time.Second
 			if killed {
 				to = 3 * time.Second
 			}
-			if number == 1 {
+			if incarnation == 1 {
 				from = 5 * time.Second
 			}
-			d.hand(l, p, from, to, killed)
+			d.generateSends(l, p, from, to, killed)
 		}
 	}
 }
 
-// hand hands over the records that come into being while a life lasts.
-func (d *draw) hand(l life, p int, from, to time.Duration, killed bool) {
+// generateSends writes the journal of a producer incarnation that runs in [from, to) and sends the
+// records scheduled in that period.
+func (d *randomRun) generateSends(l clientJournal, p int, from, to time.Duration, killed bool) {
 	var entries []journal.Entry
-	at := func(t time.Duration) int64 { return zero().Add(t).UnixNano() }
-	for i, list := range d.o.Offered[p] {
+	at := func(t time.Duration) int64 { return runStartTime().Add(t).UnixNano() }
+	for i, list := range d.observed.ScheduledTimes[p] {
 		next := uint64(0)
 		for k, due := range list {
-			id := journal.ID{Producer: uint16(p), Instance: uint16(i), Sequence: uint64(k)}
+			id := journal.RecordID{Producer: uint16(p), Instance: uint16(i), Sequence: uint64(k)}
 			if due < from {
 				next++
 				continue
 			}
-			if due >= to || due > 9*time.Second && d.chance(20) {
+			if due >= to || due > 9*time.Second && d.withProbability(20) {
 				break
 			}
 			next++
-			topic := uint16(d.o.Spec.Producers[p].Topic)
-			e := journal.Entry{Kind: journal.Sent, At: at(due + ms(1)), ID: id, Intended: at(due), Topic: topic}
+			topic := uint16(d.observed.Spec.Producers[p].Topic)
+			e := journal.Entry{Kind: journal.Sent, At: at(due + ms(1)), ID: id, ScheduledAt: at(due), Topic: topic}
 			entries = append(entries, e)
-			e.Partition, e.Offset = int32(d.rng.IntN(d.o.Spec.Topics[topic].Partitions)), int64(d.rng.IntN(60))
+			e.Partition, e.Offset = int32(d.rng.IntN(d.observed.Spec.Topics[topic].Partitions)), int64(d.rng.IntN(60))
 			answered := due + ms(2+d.rng.IntN(400))
-			if answered >= to || d.chance(15) {
+			if answered >= to || d.withProbability(15) {
 				continue
 			}
 			e.At, e.Kind = at(answered), journal.Acked
-			if d.o.Spec.Producers[p].Config.Acks == scenario.AcksNone {
+			if d.observed.Spec.Producers[p].Config.Acks == scenario.AcksNone {
 				e.Offset = -1
 			}
-			if d.chance(20) {
+			if d.withProbability(20) {
 				codes := []int16{journal.CodeTimedOut, journal.CodeBufferFull, journal.CodeClosed, 7}
 				e.Kind, e.Code, e.Offset = journal.Failed, codes[d.rng.IntN(len(codes))], 0
 			}
@@ -183,91 +184,91 @@ func (d *draw) hand(l life, p int, from, to time.Duration, killed bool) {
 		if !killed {
 			entries = append(entries, journal.Entry{
 				Kind: journal.Ended, At: at(13 * time.Second), Count: int32(uint64(len(list)) - next),
-				ID: journal.ID{Producer: uint16(p), Instance: uint16(i), Sequence: next},
+				ID: journal.RecordID{Producer: uint16(p), Instance: uint16(i), Sequence: next},
 			})
 		}
 	}
 	slices.SortStableFunc(entries, func(x, y journal.Entry) int { return int(x.At - y.At) })
-	d.o.Journals[l.index].Entries = entries
+	d.observed.Journals[l.index].Entries = entries
 }
 
-// logs puts some of the records that were sent into the final logs, once or more
-// often.
-func (d *draw) logs() {
-	for at := range d.o.Spec.Topics {
-		for p := range d.o.Spec.Topics[at].Partitions {
-			key := ledger.Partition{Topic: uint16(at), Partition: int32(p)}
-			d.o.LogStart[key] = int64(d.rng.IntN(10))
-			offset := d.o.LogStart[key]
-			for _, file := range d.o.Journals {
+// generateLogs puts a random subset of the sent records into the final logs, some of them twice.
+func (d *randomRun) generateLogs() {
+	for topic := range d.observed.Spec.Topics {
+		for p := range d.observed.Spec.Topics[topic].Partitions {
+			key := ledger.Partition{Topic: uint16(topic), Partition: int32(p)}
+			d.observed.LogStart[key] = int64(d.rng.IntN(10))
+			offset := d.observed.LogStart[key]
+			for _, file := range d.observed.Journals {
 				for _, e := range file.Entries {
-					if e.Kind != journal.Sent || int(e.Topic) != at || !d.chance(40) {
+					if e.Kind != journal.Sent || int(e.Topic) != topic || !d.withProbability(40) {
 						continue
 					}
 					for range 1 + d.rng.IntN(10)/9 {
-						d.o.Logs[key] = append(d.o.Logs[key], ledger.LogRecord{Offset: offset, ID: e.ID})
+						d.observed.Logs[key] = append(d.observed.Logs[key], ledger.LogRecord{Offset: offset, ID: e.ID})
 						offset++
 					}
 				}
 			}
-			d.o.LogEnd[key] = offset
+			d.observed.LogEnd[key] = offset
 		}
 	}
 }
 
-// groups lets members take partitions, read of them what they like, commit, and
-// one of them die.
-func (d *draw) groups() {
-	for g := range d.o.Spec.Groups {
-		d.o.Committed[g] = map[ledger.Partition]int64{}
-		for m := range d.o.Spec.Groups[g].Members {
-			l := d.life(journal.RoleConsumer, g, m+1, 0)
-			l.add(-5*time.Second, journal.Entry{Kind: journal.Ready})
+// generateGroups generates random assignments, polls and commits for every consumer. One consumer
+// crashes during the run.
+func (d *randomRun) generateGroups() {
+	for g := range d.observed.Spec.Groups {
+		d.observed.Committed[g] = map[ledger.Partition]int64{}
+		for m := range d.observed.Spec.Groups[g].Members {
+			l := d.addJournal(journal.RoleConsumer, g, m+1, 0)
+			l.addEntry(-5*time.Second, journal.Entry{Kind: journal.Ready})
 			until := 11 * time.Second
 			if g == 0 && m == 0 {
 				until = 5 * time.Second
 			}
 			for now := -4 * time.Second; now < until; now += ms(20 + d.rng.IntN(500)) {
-				topic := d.o.Spec.Groups[g].Topics[d.rng.IntN(len(d.o.Spec.Groups[g].Topics))]
-				key := ledger.Partition{Topic: uint16(topic), Partition: int32(d.rng.IntN(d.o.Spec.Topics[topic].Partitions))}
-				d.act(l, now, key)
-				if d.chance(5) {
-					d.o.Committed[g][key] = int64(d.rng.IntN(40))
+				topic := d.observed.Spec.Groups[g].Topics[d.rng.IntN(len(d.observed.Spec.Groups[g].Topics))]
+				key := ledger.Partition{Topic: uint16(topic), Partition: int32(d.rng.IntN(d.observed.Spec.Topics[topic].Partitions))}
+				d.generateConsumerAction(l, now, key)
+				if d.withProbability(5) {
+					d.observed.Committed[g][key] = int64(d.rng.IntN(40))
 				}
 			}
 			if until > 10*time.Second {
-				l.add(13*time.Second, journal.Entry{Kind: journal.Ended})
+				l.addEntry(13*time.Second, journal.Entry{Kind: journal.Ended})
 			}
 		}
 	}
 }
 
-// act lets a member do something to a partition.
-func (d *draw) act(l life, now time.Duration, key ledger.Partition) {
+// generateConsumerAction adds a random assignment, revocation, commit, offset reset or poll for one
+// partition to a consumer's journal.
+func (d *randomRun) generateConsumerAction(l clientJournal, now time.Duration, key ledger.Partition) {
 	e := journal.Entry{Topic: key.Topic, Partition: key.Partition, Generation: int32(1 + (now+5*time.Second)/time.Second)}
-	log := d.o.Logs[key]
+	log := d.observed.Logs[key]
 	switch n := d.rng.IntN(10); {
 	case n < 2:
 		e.Kind = journal.Assigned
-		l.add(now, e)
+		l.addEntry(now, e)
 	case n < 3:
-		e.Kind = []journal.Kind{journal.Revoked, journal.Lost}[d.rng.IntN(2)]
-		l.add(now, e)
+		e.Kind = []journal.Kind{journal.Revoked, journal.PartitionLost}[d.rng.IntN(2)]
+		l.addEntry(now, e)
 	case n < 5:
 		e.Kind, e.Offset = journal.Committed, int64(d.rng.IntN(50))
-		l.add(now, e)
+		l.addEntry(now, e)
 	case n < 6:
-		e.Kind, e.Offset = journal.Reset, int64(d.rng.IntN(50))
-		l.add(now, e)
+		e.Kind, e.Offset = journal.OffsetReset, int64(d.rng.IntN(50))
+		l.addEntry(now, e)
 	case len(log) > 0:
 		from := d.rng.IntN(len(log))
-		handed := log[from:min(len(log), from+1+d.rng.IntN(10))]
-		e.Kind, e.Offset, e.Count = journal.Polled, handed[0].Offset, int32(len(handed))
-		l.add(now, e)
+		polled := log[from:min(len(log), from+1+d.rng.IntN(10))]
+		e.Kind, e.Offset, e.Count = journal.Polled, polled[0].Offset, int32(len(polled))
+		l.addEntry(now, e)
 		e.Kind, e.Count = journal.Processed, 0
-		for i, r := range handed[:d.rng.IntN(len(handed)+1)] {
+		for i, r := range polled[:d.rng.IntN(len(polled)+1)] {
 			e.Offset, e.ID = r.Offset, r.ID
-			l.add(now+time.Duration(i)*time.Millisecond, e)
+			l.addEntry(now+time.Duration(i)*time.Millisecond, e)
 		}
 	}
 }

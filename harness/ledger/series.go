@@ -9,115 +9,118 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 )
 
-// newSeries names the series that the batch model has, without values.
-func (a *accounting) newSeries() (lines []result.Series) {
-	a.lines = tally.NewLines(a.spec)
-	for _, name := range a.lines.Names {
-		values := make([]float64, a.o.Grid.Count)
+// newSeries returns the same time series as the batch model produces, with every value set to NaN.
+func (a *runAnalyzer) newSeries() (series []result.Series) {
+	a.seriesLayout = tally.NewSeriesLayout(a.spec)
+	for _, name := range a.seriesLayout.Names {
+		values := make([]float64, a.observed.Grid.Count)
 		for i := range values {
 			values[i] = math.NaN()
 		}
-		lines = append(lines, result.Series{Name: name, Values: values})
+		series = append(series, result.Series{Name: name, Values: values})
 	}
-	return lines
+	return series
 }
 
-// sampleSeries takes the lines' next point, but for the rates.
-func (a *accounting) sampleSeries(lines []result.Series, at int, now instant) {
-	leaderless, under, underMin := 0, 0, 0
-	for b := range a.lines.Brokers() {
-		lines[a.lines.Broker(b, tally.LineLeaders)].Values[at] = 0
+// sampleSeries fills in one point of every time series except the rates.
+func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now runTime) {
+	leaderless, underReplicated, underMinISR := 0, 0, 0
+	for b := range a.seriesLayout.BrokerCount() {
+		series[a.seriesLayout.BrokerIndex(b, tally.SeriesLeaders)].Values[point] = 0
 	}
-	a.eachPartition(func(_ Partition, b *partitionBook) {
-		s := b.at(now)
+	a.eachPartition(func(_ Partition, b *partitionLedger) {
+		s := b.intervalAt(now)
 		if s.UnderReplicated {
-			under++
+			underReplicated++
 		}
 		if s.UnderMinISR {
-			underMin++
+			underMinISR++
 		}
 		if s.Leaderless {
 			leaderless++
-		} else if leader := int(s.leader) - 1; leader < a.lines.Brokers() {
-			lines[a.lines.Broker(leader, tally.LineLeaders)].Values[at]++
+		} else if leader := int(s.leader) - 1; leader < a.seriesLayout.BrokerCount() {
+			series[a.seriesLayout.BrokerIndex(leader, tally.SeriesLeaders)].Values[point]++
 		}
 	})
-	lines[tally.LineLeaderless].Values[at] = float64(leaderless)
-	lines[tally.LineUnderReplicated].Values[at] = float64(under)
-	lines[a.lines.UnderMinISR()].Values[at] = float64(underMin)
+	series[tally.SeriesLeaderless].Values[point] = float64(leaderless)
+	series[tally.SeriesUnderReplicated].Values[point] = float64(underReplicated)
+	series[a.seriesLayout.UnderMinISRIndex()].Values[point] = float64(underMinISR)
 	for g := range a.groups {
-		lag, age := a.lag(&a.groups[g], now)
-		lines[a.lines.Group(g, tally.LineLagRecords)].Values[at] = float64(lag)
-		lines[a.lines.Group(g, tally.LineLagTime)].Values[at] = age.Seconds()
-		a.sampleCommitted(lines, at, g, now)
+		lag, age := a.groupLag(&a.groups[g], now)
+		series[a.seriesLayout.GroupIndex(g, tally.SeriesLagRecords)].Values[point] = float64(lag)
+		series[a.seriesLayout.GroupIndex(g, tally.SeriesLagTime)].Values[point] = age.Seconds()
+		a.sampleCommittedLag(series, point, g, now)
 	}
 }
 
-// sampleCommitted takes how far a group's committed offsets are behind.
-func (a *accounting) sampleCommitted(lines []result.Series, at, group int, now instant) {
+// sampleCommittedLag adds the lag of a group's committed offsets to one point of the committed-lag
+// series.
+func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group int, now runTime) {
 	b := &a.groups[group]
-	for flat, p := range b.partitions {
-		if line, has := a.lines.CommittedLag(group, int(p.Topic), int(p.Partition)); has {
-			tally.AddTo(&lines[line], at, a.committedLag(b, flat, now))
+	for partitionIndex, p := range b.partitions {
+		if line, has := a.seriesLayout.CommittedLagIndex(group, int(p.Topic), int(p.Partition)); has {
+			tally.AddToSeries(&series[line], point, a.committedLag(b, partitionIndex, now))
 		}
 	}
 }
 
-// rates fills in the first points of what is a rate over the step before each: of
-// records that came, were acknowledged and were delivered, and of the brokers' bytes.
-func (a *accounting) rates(lines []result.Series, points int) {
-	intended, settled, delivered := a.recordTimes()
+// fillRateSeries fills in the given number of leading points of the rate series: generated,
+// acknowledged and delivered records, and each broker's network and disk bytes. Each rate covers
+// the grid step before its point.
+func (a *runAnalyzer) fillRateSeries(series []result.Series, points int) {
+	generatedTimes, ackTimes, deliveryTimes := a.recordTimes()
 	for _, l := range []struct {
 		line  int
-		times []instant
-	}{{tally.LineGenerated, intended}, {tally.LineAcked, settled}, {a.lines.Delivered(), delivered}} {
-		a.rate(lines[l.line].Values[:points], l.times)
+		times []runTime
+	}{{tally.SeriesGenerated, generatedTimes}, {tally.SeriesAcked, ackTimes}, {a.seriesLayout.DeliveredIndex(), deliveryTimes}} {
+		a.fillEventRates(series[l.line].Values[:points], l.times)
 	}
-	for b := range a.lines.Brokers() {
-		samples := a.samples(b + 1)
+	for b := range a.seriesLayout.BrokerCount() {
+		samples := a.usageSamples(b + 1)
 		for _, l := range []struct {
-			line  int
-			moved func(s *UsageSample) int64
+			line      int
+			byteCount func(s *UsageSample) int64
 		}{
-			{tally.LineIn, func(s *UsageSample) int64 { return s.ClientIn + s.InternalIn }},
-			{tally.LineOut, func(s *UsageSample) int64 { return s.ClientOut + s.InternalOut }},
-			{tally.LineWritten, func(s *UsageSample) int64 { return s.DiskWritten }},
+			{tally.SeriesNetworkIn, func(s *UsageSample) int64 { return s.ClientIn + s.InternalIn }},
+			{tally.SeriesNetworkOut, func(s *UsageSample) int64 { return s.ClientOut + s.InternalOut }},
+			{tally.SeriesDiskWrite, func(s *UsageSample) int64 { return s.DiskWritten }},
 		} {
-			a.byteRates(lines[a.lines.Broker(b, l.line)].Values[:points], samples, l.moved)
+			a.fillByteRates(series[a.seriesLayout.BrokerIndex(b, l.line)].Values[:points], samples, l.byteCount)
 		}
 	}
 }
 
-// rate gives each point how many a second there are of ascending instants, over the step before it.
-func (a *accounting) rate(values []float64, times []instant) {
+// fillEventRates sets each value to the number of events per second in the grid step before its
+// point. times must be sorted in ascending order.
+func (a *runAnalyzer) fillEventRates(values []float64, times []runTime) {
 	n, before := 0, 0
-	for at := range values {
-		for n < len(times) && times[n] <= a.gridAt(at) {
+	for point := range values {
+		for n < len(times) && times[n] <= a.gridTime(point) {
 			n++
 		}
-		values[at], before = float64(n-before)/a.o.Grid.Step.Seconds(), n
+		values[point], before = float64(n-before)/a.observed.Grid.Step.Seconds(), n
 	}
 }
 
-func (a *accounting) gridAt(at int) instant {
-	return a.o.Grid.Start + instant(at)*a.o.Grid.Step
+func (a *runAnalyzer) gridTime(point int) runTime {
+	return a.observed.Grid.Start + runTime(point)*a.observed.Grid.Step
 }
 
-// byteRates gives each point the rate between the two samples around the middle of
-// the step before it. Samples are about a second apart, so that what is shorter is
-// seen as its mean; where they are farther apart, the broker was away and there is
-// nothing. The model has no rate at the first point either.
-func (a *accounting) byteRates(values []float64, samples []UsageSample, moved func(*UsageSample) int64) {
-	const together = 2500 * time.Millisecond
-	for at := range values {
-		middle := a.gridAt(at) - a.o.Grid.Step/2
-		next, _ := slices.BinarySearchFunc(samples, middle, func(s UsageSample, t instant) int { return compare(a.at(s.At), t) })
-		if at == 0 || next == 0 || next == len(samples) {
+// fillByteRates sets each value to the byte rate between the two usage samples that surround the
+// middle of the preceding grid step. Samples are about a second apart, so shorter bursts are
+// averaged out. If they are much farther apart, the broker was down and the value stays NaN. The
+// first point has no rate, as in the batch model.
+func (a *runAnalyzer) fillByteRates(values []float64, samples []UsageSample, byteCount func(*UsageSample) int64) {
+	const maxSampleGap = 2500 * time.Millisecond
+	for point := range values {
+		middle := a.gridTime(point) - a.observed.Grid.Step/2
+		next, _ := slices.BinarySearchFunc(samples, middle, func(s UsageSample, t runTime) int { return compareTimes(a.toRunTime(s.At), t) })
+		if point == 0 || next == 0 || next == len(samples) {
 			continue
 		}
 		x, y := &samples[next-1], &samples[next]
-		if length := y.At.Sub(x.At); length > 0 && length <= together {
-			values[at] = float64(grown(moved(x), moved(y))) / length.Seconds()
+		if length := y.At.Sub(x.At); length > 0 && length <= maxSampleGap {
+			values[point] = float64(counterIncrease(byteCount(x), byteCount(y))) / length.Seconds()
 		}
 	}
 }

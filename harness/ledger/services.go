@@ -12,65 +12,65 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A serviceBook is what is known of services and of who calls them.
-type serviceBook struct {
-	requests       []tally.Requests
-	made, answered []instant      // of all requests, ascending
-	threads        [][]threadStep // by service, ascending
-	idle           instant        // from then on nobody calls a service
-	causes         map[journal.ID]cause
+// A serviceLedger holds the observed history of the scenario's services and their callers.
+type serviceLedger struct {
+	requests                    []tally.RequestCounts
+	requestTimes, responseTimes []runTime             // across all callers, in ascending order
+	threadChanges               [][]threadCountChange // indexed by service, then sorted by time
+	idleSince                   runTime               // time after which no service handles a request
+	origins                     map[journal.RecordID]recordOrigin
 }
 
-// A threadStep is a change of how many threads of a service are taken.
-type threadStep struct {
-	at instant
-	by int
+// A threadCountChange is a change in the number of busy threads of a service.
+type threadCountChange struct {
+	at    runTime
+	delta int
 }
 
-// A cause is the request for which a record was published.
-type cause struct {
-	caller int
-	since  instant
+// A recordOrigin identifies the request that caused a service to publish a record.
+type recordOrigin struct {
+	callerIndex int
+	requestedAt runTime
 }
 
-// readServices reads what became of requests, and when threads were taken.
-func (a *accounting) readServices() error {
+// readServices reads the request outcomes and the services' thread usage from the journals.
+func (a *runAnalyzer) readServices() error {
 	b := &a.services
-	b.causes = map[journal.ID]cause{}
+	b.origins = map[journal.RecordID]recordOrigin{}
 	for i := range a.spec.Requests {
-		files := a.lives(journal.RoleRequests, i, 0)
+		files := a.journalsOf(journal.RoleRequests, i, 0)
 		if len(files) != 1 {
 			return fmt.Errorf("requests of %s have left %d journals", a.spec.Requests[i].Name, len(files))
 		}
 		b.requests = append(b.requests, a.readRequests(a.spec.Requests[i].Name, files[0]))
 	}
-	slices.Sort(b.made)
-	slices.Sort(b.answered)
+	slices.Sort(b.requestTimes)
+	slices.Sort(b.responseTimes)
 	for i := range a.spec.Services {
-		var steps []threadStep
-		for _, file := range a.lives(journal.RoleService, i, 0) {
-			steps = a.readInstance(file, steps)
+		var steps []threadCountChange
+		for _, file := range a.journalsOf(journal.RoleService, i, 0) {
+			steps = a.readThreadChanges(file, steps)
 		}
-		slices.SortStableFunc(steps, func(x, y threadStep) int { return compare(x.at, y.at) })
-		if b.threads = append(b.threads, steps); len(steps) > 0 {
-			b.idle = max(b.idle, steps[len(steps)-1].at)
+		slices.SortStableFunc(steps, func(x, y threadCountChange) int { return compareTimes(x.at, y.at) })
+		if b.threadChanges = append(b.threadChanges, steps); len(steps) > 0 {
+			b.idleSince = max(b.idleSince, steps[len(steps)-1].at)
 		}
 	}
 	return nil
 }
 
-// readRequests gives each request of a journal its end.
-func (a *accounting) readRequests(name string, file *journal.File) (sum tally.Requests) {
+// readRequests counts the outcomes of the requests in one caller's journal.
+func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.RequestCounts) {
 	b := &a.services
 	var late stats.Sketch
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at, since := a.nanos(e.At), a.nanos(e.Intended)
+		at, requestedAt := a.unixToRunTime(e.At), a.unixToRunTime(e.ScheduledAt)
 		switch {
 		case e.Kind == journal.Requested:
 			sum.Total++
-			b.made = append(b.made, since)
-			late.Add(max(0, e.Late), 1)
+			b.requestTimes = append(b.requestTimes, requestedAt)
+			late.Add(max(0, e.GeneratorDelay), 1)
 			continue
 		case e.Kind != journal.Replied || at > a.end:
 			continue
@@ -80,31 +80,32 @@ func (a *accounting) readRequests(name string, file *journal.File) (sum tally.Re
 			sum.Failed++
 		default:
 			sum.Answered++
-			b.answered = append(b.answered, at)
-			if since >= a.warm {
-				sum.Latency.Add(max(0, int64(at-since)), 1)
+			b.responseTimes = append(b.responseTimes, at)
+			if requestedAt >= a.warmupEnd {
+				sum.Latency.Add(max(0, int64(at-requestedAt)), 1)
 			}
 		}
-		b.idle = max(b.idle, at)
+		b.idleSince = max(b.idleSince, at)
 	}
 	if sum.InFlight = sum.Total - sum.Answered - sum.Failed - sum.Dropped; sum.InFlight > 0 {
-		b.idle = a.end
+		b.idleSince = a.end
 	}
-	a.judgeLate("requests "+name, &late)
+	a.checkLoadDelay("requests "+name, &late)
 	return sum
 }
 
-// readInstance adds when a life of an instance took and freed its threads. Its death frees all.
-func (a *accounting) readInstance(file *journal.File, steps []threadStep) []threadStep {
-	taken, leaving := 0, false
+// readThreadChanges appends the thread usage of one incarnation of a service instance to steps. A
+// crash frees all of the instance's threads.
+func (a *runAnalyzer) readThreadChanges(file *journal.File, steps []threadCountChange) []threadCountChange {
+	busyThreads, leaving := 0, false
 	for k := range file.Entries {
 		switch e := &file.Entries[k]; e.Kind { //nolint:exhaustive // the others are its producer's
-		case journal.ThreadTaken:
-			taken, steps = taken+1, append(steps, threadStep{a.nanos(e.At), 1})
-		case journal.ThreadFreed:
-			taken, steps = taken-1, append(steps, threadStep{a.nanos(e.At), -1})
-		case journal.Caused:
-			a.services.causes[e.ID] = cause{int(e.Count), a.nanos(e.Intended)}
+		case journal.ThreadAcquired:
+			busyThreads, steps = busyThreads+1, append(steps, threadCountChange{a.unixToRunTime(e.At), 1})
+		case journal.ThreadReleased:
+			busyThreads, steps = busyThreads-1, append(steps, threadCountChange{a.unixToRunTime(e.At), -1})
+		case journal.PublishedForRequest:
+			a.services.origins[e.ID] = recordOrigin{int(e.Count), a.unixToRunTime(e.ScheduledAt)}
 		case journal.Leaving:
 			leaving = true
 		}
@@ -112,17 +113,18 @@ func (a *accounting) readInstance(file *journal.File, steps []threadStep) []thre
 	if leaving {
 		return steps
 	}
-	at, expected := a.instanceDeath(file)
+	at, expected := a.instanceCrashTime(file)
 	if !expected {
-		a.disturbed("instance %d of %s died unasked at %s", file.Header.Member, a.spec.Services[file.Header.Index].Name, at)
+		a.addDisturbance("instance %d of %s died unasked at %s", file.Header.Member, a.spec.Services[file.Header.Index].Name, at)
 	}
-	return append(steps, threadStep{at, -taken})
+	return append(steps, threadCountChange{at, -busyThreads})
 }
 
-// instanceDeath is when an instance without last words died, and whether a fault killed it.
-func (a *accounting) instanceDeath(file *journal.File) (instant, bool) {
-	last, h := a.lastEntry(file), &file.Header
-	at, expected := a.killed(scenario.ServiceCrash, last, func(t *scenario.Target) bool {
+// instanceCrashTime returns when a service instance that did not shut down cleanly died, and
+// whether an injected fault killed it.
+func (a *runAnalyzer) instanceCrashTime(file *journal.File) (runTime, bool) {
+	last, h := a.lastEntryTime(file), &file.Header
+	at, expected := a.findKillTime(scenario.ServiceCrash, last, func(t *scenario.Target) bool {
 		return t.Service == h.Index && (t.Node == 0 || t.Node == h.Member)
 	})
 	if !expected {
@@ -131,48 +133,51 @@ func (a *accounting) instanceDeath(file *journal.File) (instant, bool) {
 	return max(at, last), true
 }
 
-// writers are the journals of the processes that have a producer's clients.
-func (a *accounting) writers(p int) []*journal.File {
+// producerJournals returns the journals of the processes that run the clients of producer p. These
+// are service instances if a service publishes through p.
+func (a *runAnalyzer) producerJournals(p int) []*journal.File {
 	if s := a.spec.PublisherOf(p); s >= 0 {
-		return a.lives(journal.RoleService, s, 0)
+		return a.journalsOf(journal.RoleService, s, 0)
 	}
-	return a.lives(journal.RoleProducer, p, 0)
+	return a.journalsOf(journal.RoleProducer, p, 0)
 }
 
-// aged notes how long after its request a record was processed, if it comes from one.
-func (b *serviceBook) aged(id journal.ID, at instant) {
-	if c, found := b.causes[id]; found {
-		b.requests[c.caller].Age.Add(max(0, int64(at-c.since)), 1)
+// recordViewAge records the time from a request until the record that it caused was processed. It
+// ignores records that no request caused.
+func (b *serviceLedger) recordViewAge(id journal.RecordID, at runTime) {
+	if c, found := b.origins[id]; found {
+		b.requests[c.callerIndex].ViewAge.Add(max(0, int64(at-c.requestedAt)), 1)
 	}
 }
 
-// serviceSheet fills in the services and who calls them.
-func (a *accounting) serviceSheet(s *tally.Sheet) {
+// addServiceCounts adds the statistics of the services and their callers to s.
+func (a *runAnalyzer) addServiceCounts(s *tally.Counts) {
 	s.Requests = a.services.requests
-	for i, steps := range a.services.threads {
+	for i, steps := range a.services.threadChanges {
 		busy := time.Duration(0)
 		for _, x := range steps {
-			busy += time.Duration(x.by) * (a.load - min(max(x.at, 0), a.load))
+			busy += time.Duration(x.delta) * (a.loadEnd - min(max(x.at, 0), a.loadEnd))
 		}
 		v := &a.spec.Services[i]
-		s.Services = append(s.Services, tally.Service{Threads: float64(v.Instances*v.Threads) * a.load.Seconds(), Busy: busy.Seconds()})
+		s.Services = append(s.Services, tally.Service{ThreadSeconds: float64(v.Instances*v.Threads) * a.loadEnd.Seconds(), BusySeconds: busy.Seconds()})
 	}
 }
 
-// serviceLines fills in the first points of the lines of requests and services.
-func (a *accounting) serviceLines(lines []result.Series, points int) {
+// fillServiceSeries fills in the given number of leading points of the request rate and service
+// utilization series.
+func (a *runAnalyzer) fillServiceSeries(series []result.Series, points int) {
 	if len(a.spec.Services) == 0 {
 		return
 	}
-	a.rate(lines[a.lines.Requests()].Values[:points], a.services.made)
-	a.rate(lines[a.lines.Requests()+1].Values[:points], a.services.answered)
-	for i, steps := range a.services.threads {
-		taken, v := 0, &a.spec.Services[i]
+	a.fillEventRates(series[a.seriesLayout.RequestsIndex()].Values[:points], a.services.requestTimes)
+	a.fillEventRates(series[a.seriesLayout.RequestsIndex()+1].Values[:points], a.services.responseTimes)
+	for i, steps := range a.services.threadChanges {
+		busyThreads, v := 0, &a.spec.Services[i]
 		for at := range points {
-			for ; len(steps) > 0 && steps[0].at <= a.gridAt(at); steps = steps[1:] {
-				taken += steps[0].by
+			for ; len(steps) > 0 && steps[0].at <= a.gridTime(at); steps = steps[1:] {
+				busyThreads += steps[0].delta
 			}
-			lines[a.lines.Service(i)].Values[at] = float64(taken) / float64(v.Instances*v.Threads)
+			series[a.seriesLayout.ServiceIndex(i)].Values[at] = float64(busyThreads) / float64(v.Instances*v.Threads)
 		}
 	}
 }

@@ -9,95 +9,95 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// usage fills in the brokers' loads: for each second of the load behind the
-// warm-up the bytes that a broker received and sent, from and to clients, brokers
-// and controllers together, and those that its container wrote to the disk.
+// addBrokerUsage adds each broker's resource usage to s. For every second of load after the
+// warm-up, it records the bytes that the broker received and sent (to and from clients, brokers and
+// controllers combined) and the bytes that its container wrote to disk.
 //
-// The networks' bytes are counted at the interface and contain the headers of TCP,
-// IP and Ethernet, which the model's do not. The disk's are those that the kernel
-// has taken into the page cache, as in the model, in pages of 4 KiB.
+// Network bytes are counted at the interface, so unlike the model's they include TCP, IP and
+// Ethernet headers. Disk bytes are counted when they enter the page cache, as in the model, in
+// pages of 4 KiB.
 //
-// The use of a broker is the processor time of its container, in all threads, over
-// the time of its cores in the same time: the JVM's
-// compiler and collector included. How busy its network and its disk are cannot be
-// seen from outside, so the processor counts as its busiest resource.
-func (a *accounting) usage(s *tally.Sheet) {
+// A broker's utilization is the CPU time of all threads in its container, including the JVM's
+// compiler and garbage collector, divided by the available core time. Network and disk utilization
+// cannot be observed from outside, so the CPU is reported as the busiest resource.
+func (a *runAnalyzer) addBrokerUsage(s *tally.Counts) {
 	s.Brokers = make([]tally.Broker, len(a.spec.Clusters[0].Brokers))
 	for b := range s.Brokers {
 		broker := &s.Brokers[b]
-		broker.In, broker.Out, broker.Written = new(stats.Sketch), new(stats.Sketch), new(stats.Sketch)
-		samples := a.samples(b + 1)
+		broker.NetworkIn, broker.NetworkOut, broker.DiskWrite = new(stats.Sketch), new(stats.Sketch), new(stats.Sketch)
+		samples := a.usageSamples(b + 1)
 		for i := 1; i < len(samples); i++ {
-			a.second(broker, &samples[i-1], &samples[i])
+			a.addThroughputSample(broker, &samples[i-1], &samples[i])
 		}
-		broker.Busiest, broker.Peak = a.processors(samples, max(1, a.spec.Clusters[0].Brokers[b].Hardware.Cores))
-		if broker.Busiest.Known && broker.Busiest.Value >= s.Busiest.Value {
-			s.Busiest = broker.Busiest
+		broker.MeanUtilization, broker.PeakUtilization = a.cpuUtilization(samples, max(1, a.spec.Clusters[0].Brokers[b].Hardware.Cores))
+		if broker.MeanUtilization.Known && broker.MeanUtilization.Value >= s.MeanUtilization.Value {
+			s.MeanUtilization = broker.MeanUtilization
 		}
-		if broker.Peak.Known && broker.Peak.Value >= s.Peak.Value {
-			s.Peak = broker.Peak
+		if broker.PeakUtilization.Known && broker.PeakUtilization.Value >= s.PeakUtilization.Value {
+			s.PeakUtilization = broker.PeakUtilization
 		}
 	}
-	s.Resources = []tally.Resource{{Name: "cpu", Use: s.Busiest, Peak: s.Peak}, {Name: "network"}, {Name: "disk"}}
+	s.Resources = []tally.Resource{{Name: "cpu", MeanUtilization: s.MeanUtilization, PeakUtilization: s.PeakUtilization}, {Name: "network"}, {Name: "disk"}}
 }
 
-// processors is how much of its cores a broker used while there was load, and in the
-// busiest second.
-func (a *accounting) processors(samples []UsageSample, cores int) (mean, peak tally.Share) {
+// cpuUtilization returns the fraction of its cores that a broker used during the load, on average
+// and in the busiest second.
+func (a *runAnalyzer) cpuUtilization(samples []UsageSample, cores int) (mean, peak tally.Utilization) {
 	used, length := time.Duration(0), time.Duration(0)
 	for i := 1; i < len(samples); i++ {
 		x, y := &samples[i-1], &samples[i]
-		if !a.loaded(x, y) {
+		if !a.isDuringLoad(x, y) {
 			continue
 		}
-		busy, took := time.Duration(grown(int64(x.CPU), int64(y.CPU))), y.At.Sub(x.At)
-		used, length = used+busy, length+took
+		busy, elapsed := time.Duration(counterIncrease(int64(x.CPU), int64(y.CPU))), y.At.Sub(x.At)
+		used, length = used+busy, length+elapsed
 		peak.Known = true
-		peak.Value = max(peak.Value, busy.Seconds()/(took.Seconds()*float64(cores)))
+		peak.Value = max(peak.Value, busy.Seconds()/(elapsed.Seconds()*float64(cores)))
 	}
 	if length > 0 {
-		mean = tally.Share{Value: used.Seconds() / (length.Seconds() * float64(cores)), Known: true}
+		mean = tally.Utilization{Value: used.Seconds() / (length.Seconds() * float64(cores)), Known: true}
 	}
 	return mean, peak
 }
 
-// loaded says whether the time between two samples belongs to the load behind the warm-up.
-func (a *accounting) loaded(x, y *UsageSample) bool {
-	at := a.at(y.At)
-	return at >= a.warm && at <= a.load && y.At.After(x.At)
+// isDuringLoad reports whether the interval between two samples ends after the warm-up and before
+// the load stops.
+func (a *runAnalyzer) isDuringLoad(x, y *UsageSample) bool {
+	at := a.toRunTime(y.At)
+	return at >= a.warmupEnd && at <= a.loadEnd && y.At.After(x.At)
 }
 
-// samples are a node's during the run, ascending.
-func (a *accounting) samples(node int) (list []UsageSample) {
-	for i := range a.o.Usage {
-		if at := a.at(a.o.Usage[i].At); a.o.Usage[i].Node == node && at >= 0 && at <= a.end {
-			list = append(list, a.o.Usage[i])
+// usageSamples returns the usage samples of a node during the run, sorted by time.
+func (a *runAnalyzer) usageSamples(node int) (list []UsageSample) {
+	for i := range a.observed.Usage {
+		if at := a.toRunTime(a.observed.Usage[i].At); a.observed.Usage[i].Node == node && at >= 0 && at <= a.end {
+			list = append(list, a.observed.Usage[i])
 		}
 	}
 	slices.SortStableFunc(list, func(x, y UsageSample) int { return x.At.Compare(y.At) })
 	return list
 }
 
-// second takes what was moved between two samples, which are about a second apart.
-// While a broker is down there may be none for longer; that counts for as many
-// seconds as it took.
-func (a *accounting) second(b *tally.Broker, x, y *UsageSample) {
-	if !a.loaded(x, y) {
+// addThroughputSample records the network and disk rates between two usage samples, which are
+// normally about a second apart. While a broker is down the gap can be longer, so the rates are
+// weighted by its length in seconds.
+func (a *runAnalyzer) addThroughputSample(b *tally.Broker, x, y *UsageSample) {
+	if !a.isDuringLoad(x, y) {
 		return
 	}
 	length := y.At.Sub(x.At)
 	seconds := uint64(max(1, math.Round(length.Seconds())))
 	rate := func(before, after int64) int64 {
-		return int64(math.Round(float64(grown(before, after)) / length.Seconds()))
+		return int64(math.Round(float64(counterIncrease(before, after)) / length.Seconds()))
 	}
-	b.In.Add(rate(x.ClientIn, y.ClientIn)+rate(x.InternalIn, y.InternalIn), seconds)
-	b.Out.Add(rate(x.ClientOut, y.ClientOut)+rate(x.InternalOut, y.InternalOut), seconds)
-	b.Written.Add(rate(x.DiskWritten, y.DiskWritten), seconds)
+	b.NetworkIn.Add(rate(x.ClientIn, y.ClientIn)+rate(x.InternalIn, y.InternalIn), seconds)
+	b.NetworkOut.Add(rate(x.ClientOut, y.ClientOut)+rate(x.InternalOut, y.InternalOut), seconds)
+	b.DiskWrite.Add(rate(x.DiskWritten, y.DiskWritten), seconds)
 }
 
-// grown is by how much a counter has grown; one that is less than it was has begun
-// again with its container.
-func grown(before, after int64) int64 {
+// counterIncrease returns how much a counter has increased. A lower value than before means that
+// the counter was reset along with its container.
+func counterIncrease(before, after int64) int64 {
 	if after < before {
 		return after
 	}

@@ -6,29 +6,29 @@ import (
 	"github.com/kafkasim/kafkasim/harness/timer"
 )
 
-// now is the wall clock in Unix nanoseconds.
-func now() int64 { return time.Now().UnixNano() }
+// nowNanos returns the wall-clock time in Unix nanoseconds.
+func nowNanos() int64 { return time.Now().UnixNano() }
 
-// coarse is how long before a moment a sleeper goes over from Go's timers, which
-// the runtime rounds to a millisecond where it waits in epoll, to an alarm.
-const coarse = 3 * time.Millisecond
+// preciseSleepWindow is how long before a deadline a preciseSleeper switches from Go's timers to a
+// high-resolution timer. The runtime rounds its own timers to a millisecond when it waits in epoll.
+const preciseSleepWindow = 3 * time.Millisecond
 
-// A sleeper sleeps exactly. It is for one goroutine.
-type sleeper struct {
-	alarm *timer.Alarm // nil until it is needed, or where there is none
+// A preciseSleeper sleeps with sub-millisecond precision. It is not safe for concurrent use.
+type preciseSleeper struct {
+	alarm *timer.Alarm // created on first use; nil if unavailable
 }
 
-// until sleeps until the wall clock shows a moment: on Linux to within a tenth of a
-// millisecond and the scheduler's delays. It returns false at once when stop is closed
-// before the last few milliseconds.
-func (s *sleeper) until(at int64, stop <-chan struct{}) bool {
+// sleepUntil sleeps until the Unix time at, in nanoseconds. On Linux it is accurate to 0.1 ms plus
+// scheduling delay. It returns false immediately if stop is closed before the last few
+// milliseconds.
+func (s *preciseSleeper) sleepUntil(at int64, stop <-chan struct{}) bool {
 	for {
-		left := time.Duration(at - now())
+		left := time.Duration(at - nowNanos())
 		if left <= 0 {
 			return true
 		}
-		if left > coarse {
-			timer := time.NewTimer(left - coarse)
+		if left > preciseSleepWindow {
+			timer := time.NewTimer(left - preciseSleepWindow)
 			select {
 			case <-stop:
 				timer.Stop()
@@ -37,16 +37,16 @@ func (s *sleeper) until(at int64, stop <-chan struct{}) bool {
 			}
 			continue
 		}
-		s.nap(left)
+		s.sleepPrecisely(left)
 	}
 }
 
-func (s *sleeper) nap(d time.Duration) {
+func (s *preciseSleeper) sleepPrecisely(d time.Duration) {
 	if s.alarm == nil {
 		var err error
 		if s.alarm, err = timer.New(); err != nil {
 			s.alarm = nil
-			time.Sleep(d) // less exact, and never wrong
+			time.Sleep(d) // less precise fallback
 			return
 		}
 	}
@@ -54,9 +54,9 @@ func (s *sleeper) nap(d time.Duration) {
 	s.alarm.Wait()
 }
 
-// close ends the sleeper.
-func (s *sleeper) close() {
+// close releases the sleeper's timer.
+func (s *preciseSleeper) close() {
 	if s.alarm != nil {
-		_ = s.alarm.Close() // it holds nothing
+		_ = s.alarm.Close() // the timer has no data to lose
 	}
 }

@@ -16,242 +16,248 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// leaveLimit is how long a member that leaves waits for its last commit and the
-// coordinator's answer.
-const leaveLimit = 12 * time.Second
+// leaveTimeout is how long a consumer that is shutting down waits for its final commit and for the
+// coordinator's response.
+const leaveTimeout = 12 * time.Second
 
-// A member is one group member: a client and the application that polls it.
-type member struct {
+// A consumer is one consumer group member: a Kafka client and the simulated application that polls
+// it.
+type consumer struct {
 	*runner
-	group     *scenario.Group
-	client    *kgo.Client
-	topics    map[string]uint16 // by name: index in Spec.Topics
-	positions positions
-	work      work
-	copies    *copier         // nil: it writes nothing
-	services  *service.Client // nil until it calls one
+	group         *scenario.Group
+	client        *kgo.Client
+	topicIndexes  map[string]uint16 // topic name to index into Spec.Topics
+	positions     positionTracker
+	processor     recordProcessor
+	forwarder     *forwarder      // nil if the consumer does not forward records
+	serviceClient *service.Client // nil until the first service call
 }
 
-// consume is a consumer process: one group member.
-func (r *runner) consume(ctx context.Context) error {
+// runConsumer runs a consumer process, which is one group member.
+func (r *runner) runConsumer(ctx context.Context) error {
 	g := &r.plan.Spec.Groups[r.plan.Index]
-	m := &member{runner: r, group: g, topics: map[string]uint16{}, positions: newPositions(), work: newWork(&r.plan, g), copies: newCopier(r, g)}
+	m := &consumer{runner: r, group: g, topicIndexes: map[string]uint16{}, positions: newPositionTracker(), processor: newRecordProcessor(&r.plan, g), forwarder: newForwarder(r, g)}
 	for _, t := range g.Topics {
-		m.topics[r.plan.Spec.Topics[t].Name] = uint16(t)
+		m.topicIndexes[r.plan.Spec.Topics[t].Name] = uint16(t)
 	}
-	s, err := m.settings()
+	s, err := m.buildOptions()
 	if err == nil {
-		err = r.begin(s.notes)
+		err = r.createJournal(s.notes)
 	}
 	if err != nil {
 		return err
 	}
-	m.awaitPhase(ctx)
-	if err = m.connect(s.options); err != nil {
+	m.awaitStartDelay(ctx)
+	if err = m.createClient(s.options); err != nil {
 		return fmt.Errorf("load: member %d of %s: %w", r.plan.Member, g.Name, err)
 	}
-	go m.prepare(ctx)
-	defer m.work.close()
-	polling, stopPolling := context.WithCancel(ctx)
-	defer stopPolling()
+	go m.signalWhenReady(ctx)
+	defer m.processor.close()
+	pollCtx, cancelPoll := context.WithCancel(ctx)
+	defer cancelPoll()
 	go func() {
-		<-r.quit(ctx)
-		stopPolling()
+		<-r.quitChannel(ctx)
+		cancelPoll()
 	}()
-	for err == nil && ctx.Err() == nil && !r.leaving() && r.journal.Err() == nil {
-		err = m.poll(ctx, polling)
+	for err == nil && ctx.Err() == nil && !r.isShuttingDown() && r.journal.Err() == nil {
+		err = m.poll(ctx, pollCtx)
 	}
-	if m.transacts() && ctx.Err() == nil {
+	if m.isTransactional() && ctx.Err() == nil {
 		m.endTransaction(ctx)
 	}
-	m.end(ctx)
+	m.shutDown(ctx)
 	return err
 }
 
-// transacts says whether what the member reads and what it writes are one transaction.
-func (m *member) transacts() bool { return m.group.Delivery == scenario.ExactlyOnce }
+// isTransactional reports whether the consumer commits its offsets and its forwarded records in one
+// transaction.
+func (m *consumer) isTransactional() bool { return m.group.Delivery == scenario.ExactlyOnce }
 
-// awaitPhase waits until the member may start its client.
-func (m *member) awaitPhase(ctx context.Context) {
+// awaitStartDelay waits until the consumer may start its client.
+func (m *consumer) awaitStartDelay(ctx context.Context) {
 	select {
-	case <-time.After(m.plan.phase()):
+	case <-time.After(m.plan.startDelay()):
 	case <-ctx.Done():
 	}
 }
 
-// phase is how long after the start of its process a member starts its client. One that was
-// there before takes its time. At the beginning a group's members start apart, by as much as
-// there is between two automatic commits, in the first half of the time before the load:
-// kgo counts from its start (consumer_group.go loopCommit) and Java from its join, so that
-// whatever breaks later would else find them at the same distance from their last commit
-// in every repetition.
-func (p *Plan) phase() time.Duration {
+// startDelay returns how long a consumer waits after its process starts before it starts its
+// client. A restarted consumer waits for the group's startup time.
+//
+// At the beginning of a run, consumers are staggered randomly by up to one auto-commit interval,
+// within the first half of the time before the load starts. kgo times its auto-commits from client
+// start (consumer_group.go loopCommit) and Java from the join, so without the stagger a fault would
+// occur at the same point of the commit cycle in every repetition.
+func (p *Plan) startDelay() time.Duration {
 	g := &p.Spec.Groups[p.Index]
-	if p.Life > 0 && g.Autoscaler == nil { // who scales a group has waited for it
+	if p.Life > 0 && g.Autoscaler == nil { // an autoscaler has already waited for the startup time
 		return g.Startup
 	}
-	apart := min(g.Config.AutoCommitInterval, time.Until(p.Zero)/2)
-	if apart <= 0 {
+	maxStagger := min(g.Config.AutoCommitInterval, time.Until(p.Zero)/2)
+	if maxStagger <= 0 {
 		return 0
 	}
-	stream := rng.New(p.Seed, p.entity(0), "start")
-	return stream.UniformDuration(0, apart)
+	stream := rng.New(p.Seed, p.entityName(0), "start")
+	return stream.UniformDuration(0, maxStagger)
 }
 
-// prepare says that the process is ready once a broker answers; the client has
-// begun to join its group then.
-func (m *member) prepare(ctx context.Context) {
+// signalWhenReady reports the process as ready once a broker responds. By then the client has
+// started to join its group.
+func (m *consumer) signalWhenReady(ctx context.Context) {
 	for m.client.Ping(ctx) != nil {
 		select {
-		case <-time.After(prepareBackoff):
+		case <-time.After(connectBackoff):
 		case <-ctx.Done():
 			return
 		}
 	}
-	m.note(journal.Entry{Kind: journal.Ready})
-	m.tell(readyWord)
+	m.recordNow(journal.Entry{Kind: journal.Ready})
+	m.reportStatus(statusReady)
 }
 
-// poll takes what the client has and works it off.
-func (m *member) poll(ctx, polling context.Context) error {
-	if m.transacts() {
-		limited, cancel := context.WithTimeout(polling, m.copies.patience())
+// poll polls the client once, processes and forwards the records, and commits as configured.
+func (m *consumer) poll(ctx, pollCtx context.Context) error {
+	if m.isTransactional() {
+		limited, cancel := context.WithTimeout(pollCtx, m.forwarder.pollTimeout())
 		defer cancel()
-		polling = limited
+		pollCtx = limited
 	}
-	most := 0 // no limit
+	maxRecords := 0 // 0 means no limit
 	if m.group.Config.MaxPollRecords != scenario.Unbounded {
-		most = int(m.group.Config.MaxPollRecords)
+		maxRecords = int(m.group.Config.MaxPollRecords)
 	}
-	asked := now()
-	fetches := m.client.PollRecords(polling, most)
-	began := now()
-	if began-asked > int64(backlogged) {
-		m.work.over = 0 // it has waited for records, so there is no time to make up for
+	pollStart := nowNanos()
+	fetches := m.client.PollRecords(pollCtx, maxRecords)
+	polledAt := nowNanos()
+	if polledAt-pollStart > int64(maxBackloggedPollTime) {
+		m.processor.overslept = 0 // the poll waited for records, so there is no backlog to catch up on
 	}
-	m.complain(fetches)
-	taken := m.positions.taken(fetches)
-	records := m.take(fetches, began)
+	m.reportFetchErrors(fetches)
+	advanced := m.positions.markPolled(fetches)
+	records := m.collectRecords(fetches, polledAt)
 	if m.group.Delivery == scenario.AtMostOnce {
-		records = m.commitFirst(ctx, polling, taken, records)
+		records = m.commitBeforeProcessing(ctx, pollCtx, advanced, records)
 	} else if m.group.Commit == scenario.CommitBeforeProcessing {
 		if at := m.positions.uncommitted(true); len(at) > 0 {
-			m.client.CommitOffsets(ctx, at, m.committed)
+			m.client.CommitOffsets(ctx, at, m.onCommit)
 		}
 	}
-	m.process(ctx, began, records)
-	if err := m.write(ctx, records); err != nil {
+	m.process(ctx, polledAt, records)
+	if err := m.forwardRecords(ctx, records); err != nil {
 		return err
 	}
-	m.positions.done(taken)
+	m.positions.markProcessed(advanced)
 	switch {
-	case m.transacts() && now() >= m.copies.due:
+	case m.isTransactional() && nowNanos() >= m.forwarder.commitDeadline:
 		m.endTransaction(ctx)
-	case !m.transacts() && m.group.Commit == scenario.CommitAfterEachPoll:
+	case !m.isTransactional() && m.group.Commit == scenario.CommitAfterEachPoll:
 		m.commit(ctx)
 	}
 	return nil
 }
 
-// commitFirst commits the positions behind a poll, and returns the records that nobody else will get. It tries until it
-// can, or has lost their partitions.
-func (m *member) commitFirst(ctx, polling context.Context, taken []*position, records []polled) []polled {
+// commitBeforeProcessing commits the offsets of a poll for at-most-once delivery, retrying until it
+// succeeds or the partitions are lost. It returns the records whose offsets were committed, which
+// no other consumer will receive.
+func (m *consumer) commitBeforeProcessing(ctx, pollCtx context.Context, advanced []*position, records []polledRecord) []polledRecord {
 	for {
 		m.commit(ctx)
-		open, owned := m.positions.unconfirmed(taken)
-		if owned && service.Sleep(polling, m.group.Config.RetryBackoff) {
+		pending, owned := m.positions.pendingCommits(advanced)
+		if owned && service.Sleep(pollCtx, m.group.Config.RetryBackoff) {
 			continue
 		}
-		return slices.DeleteFunc(records, func(r polled) bool {
-			waits, moved := open[place{r.record.Topic, r.record.Partition}]
-			return waits || !moved
+		return slices.DeleteFunc(records, func(r polledRecord) bool {
+			isPending, wasAdvanced := pending[topicPartition{r.record.Topic, r.record.Partition}]
+			return isPending || !wasAdvanced
 		})
 	}
 }
 
-// take notes what the application is handed.
-func (m *member) take(fetches kgo.Fetches, began int64) (records []polled) {
+// collectRecords returns the fetched records without control records, and writes a Polled journal
+// entry for each partition.
+func (m *consumer) collectRecords(fetches kgo.Fetches, polledAt int64) (records []polledRecord) {
 	fetches.EachPartition(func(f kgo.FetchTopicPartition) {
 		f.Records = slices.DeleteFunc(f.Records, func(r *kgo.Record) bool { return r.Attrs.IsControl() })
 		if len(f.Records) == 0 {
 			return
 		}
-		topic := m.topics[f.Topic]
+		topic := m.topicIndexes[f.Topic]
 		m.journal.Append(journal.Entry{
-			Kind: journal.Polled, At: began, Topic: topic, Partition: f.Partition,
+			Kind: journal.Polled, At: polledAt, Topic: topic, Partition: f.Partition,
 			Offset: f.Records[0].Offset, Count: int32(len(f.Records)),
 		})
 		for _, record := range f.Records {
-			records = append(records, polled{topic: topic, record: record})
+			records = append(records, polledRecord{topicIndex: topic, record: record})
 		}
 	})
 	return records
 }
 
-// OnFetchBatchRead is kgo's hook: a batch has reached the client, and waits there for
-// the application.
-func (m *member) OnFetchBatchRead(_ kgo.BrokerMetadata, topic string, partition int32, _ kgo.FetchBatchMetrics) {
-	if m.positions.first(topic, partition) {
-		m.note(journal.Entry{Kind: journal.Fetched, Topic: m.topics[topic], Partition: partition})
+// OnFetchBatchRead is a kgo hook that runs when a batch reaches the client. It records the first
+// fetch of each assigned partition in the journal.
+func (m *consumer) OnFetchBatchRead(_ kgo.BrokerMetadata, topic string, partition int32, _ kgo.FetchBatchMetrics) {
+	if m.positions.markFirstFetch(topic, partition) {
+		m.recordNow(journal.Entry{Kind: journal.FirstFetched, Topic: m.topicIndexes[topic], Partition: partition})
 	}
 }
 
-// complain notes what a poll says besides records.
-func (m *member) complain(fetches kgo.Fetches) {
+// reportFetchErrors records offset resets after data loss in the journal, and logs the other errors
+// of a poll.
+func (m *consumer) reportFetchErrors(fetches kgo.Fetches) {
 	fetches.EachError(func(topic string, partition int32, err error) {
 		var loss *kgo.ErrDataLoss
 		switch {
 		case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded), errors.Is(err, kgo.ErrClientClosed):
 		case errors.As(err, &loss):
-			m.note(journal.Entry{
-				Kind: journal.Reset, Topic: m.topics[topic], Partition: partition, Code: journal.CodeDataLoss,
+			m.recordNow(journal.Entry{
+				Kind: journal.OffsetReset, Topic: m.topicIndexes[topic], Partition: partition, Code: journal.CodeDataLoss,
 				Offset: loss.ResetTo, Count: int32(loss.ConsumedTo - loss.ResetTo),
 			})
 		default:
-			_, _ = fmt.Fprintf(m.words, "poll of %s-%d: %v\n", topic, partition, err)
+			_, _ = fmt.Fprintf(m.stderr, "poll of %s-%d: %v\n", topic, partition, err)
 		}
 	})
 }
 
-// commit commits the positions of what is processed and waits for the answer.
-func (m *member) commit(ctx context.Context) {
+// commit synchronously commits the consumer's uncommitted positions.
+func (m *consumer) commit(ctx context.Context) {
 	early := m.group.Commit == scenario.CommitBeforeProcessing
 	if at := m.positions.uncommitted(early); len(at) > 0 {
-		m.client.CommitOffsetsSync(ctx, at, m.committed)
+		m.client.CommitOffsetsSync(ctx, at, m.onCommit)
 	}
 }
 
-// committed notes the answer to a commit.
-func (m *member) committed(_ *kgo.Client, request *kmsg.OffsetCommitRequest, answer *kmsg.OffsetCommitResponse, err error) {
-	at := now()
+// onCommit records the result of an offset commit in the journal.
+func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, response *kmsg.OffsetCommitResponse, err error) {
+	at := nowNanos()
 	for i := range request.Topics {
 		t := &request.Topics[i]
-		topic := m.topics[t.Topic]
+		topic := m.topicIndexes[t.Topic]
 		for k := range t.Partitions {
 			p := &t.Partitions[k]
 			e := journal.Entry{
 				Kind: journal.Committed, At: at, Topic: topic, Partition: p.Partition, Offset: p.Offset,
 				Generation: request.Generation,
 			}
-			if e.Code = codeOf(err); err == nil {
-				e.Code = answered(answer, i, t, p.Partition)
+			if e.Code = journalErrorCode(err); err == nil {
+				e.Code = commitErrorCode(response, i, t, p.Partition)
 			}
 			if e.Code != 0 {
 				e.Kind = journal.CommitFailed
 			} else {
-				m.positions.confirm(t.Topic, p.Partition, p.Offset)
+				m.positions.markCommitted(t.Topic, p.Partition, p.Offset)
 			}
 			m.journal.Append(e)
 		}
 	}
 }
 
-// answered finds a partition's error code in the answer to a commit; newer
-// versions name topics by their ids.
-func answered(answer *kmsg.OffsetCommitResponse, index int, asked *kmsg.OffsetCommitRequestTopic, partition int32) int16 {
-	for i := range answer.Topics {
-		t := &answer.Topics[i]
-		if t.Topic != asked.Topic && (t.Topic != "" || t.TopicID != asked.TopicID && i != index) {
+// commitErrorCode returns a partition's error code from an OffsetCommit response. Newer protocol
+// versions identify topics by ID instead of by name.
+func commitErrorCode(response *kmsg.OffsetCommitResponse, index int, requested *kmsg.OffsetCommitRequestTopic, partition int32) int16 {
+	for i := range response.Topics {
+		t := &response.Topics[i]
+		if t.Topic != requested.Topic && (t.Topic != "" || t.TopicID != requested.TopicID && i != index) {
 			continue
 		}
 		for k := range t.Partitions {
@@ -263,50 +269,50 @@ func answered(answer *kmsg.OffsetCommitResponse, index int, asked *kmsg.OffsetCo
 	return journal.CodeOther
 }
 
-// onAssigned, onRevoked and onLost are what the group tells the member.
-func (m *member) onAssigned(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
+// onAssigned is the rebalance callback for newly assigned partitions.
+func (m *consumer) onAssigned(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
 	m.positions.assign(partitions)
-	m.ownership(journal.Assigned, cl, partitions)
-	m.tell(joinedWord)
+	m.recordOwnershipChange(journal.Assigned, cl, partitions)
+	m.reportStatus(statusJoined)
 }
 
-// onRevoked commits as kgo does by itself where nobody has set a callback: all
-// that may be committed, whichever partitions go (consumer_group.go
-// defaultRevoke).
-func (m *member) onRevoked(ctx context.Context, cl *kgo.Client, partitions map[string][]int32) {
-	m.ownership(journal.Revoked, cl, partitions)
-	if m.transacts() {
-		m.copies.revoked.Store(true) // the transaction that is open will be aborted
+// onRevoked is the rebalance callback for revoked partitions. Like kgo's default callback
+// (consumer_group.go defaultRevoke), it commits all committable offsets, whichever partitions are
+// revoked.
+func (m *consumer) onRevoked(ctx context.Context, cl *kgo.Client, partitions map[string][]int32) {
+	m.recordOwnershipChange(journal.Revoked, cl, partitions)
+	if m.isTransactional() {
+		m.forwarder.revoked.Store(true) // the open transaction will be aborted
 	} else {
 		m.commit(ctx)
 	}
-	m.positions.drop(partitions)
+	m.positions.unassign(partitions)
 }
 
-func (m *member) onLost(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
-	m.ownership(journal.Lost, cl, partitions)
-	if m.transacts() {
-		m.copies.revoked.Store(true)
+func (m *consumer) onLost(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
+	m.recordOwnershipChange(journal.PartitionLost, cl, partitions)
+	if m.isTransactional() {
+		m.forwarder.revoked.Store(true)
 	}
-	m.positions.drop(partitions)
+	m.positions.unassign(partitions)
 }
 
-func (m *member) ownership(kind journal.Kind, cl *kgo.Client, partitions map[string][]int32) {
+func (m *consumer) recordOwnershipChange(kind journal.Kind, cl *kgo.Client, partitions map[string][]int32) {
 	_, generation := cl.GroupMetadata()
-	at := now()
+	at := nowNanos()
 	eachPartition(partitions, func(topic string, partition int32) {
-		m.journal.Append(journal.Entry{Kind: kind, At: at, Topic: m.topics[topic], Partition: partition, Generation: generation})
+		m.journal.Append(journal.Entry{Kind: kind, At: at, Topic: m.topicIndexes[topic], Partition: partition, Generation: generation})
 	})
 }
 
-// end leaves the group in good order, if there was time for it.
-func (m *member) end(ctx context.Context) {
+// shutDown closes the client and leaves the group, waiting only briefly if ctx is already done.
+func (m *consumer) shutDown(ctx context.Context) {
 	done := make(chan struct{})
-	limit := closeLimit
+	timeout := closeTimeout
 	if ctx.Err() == nil {
-		m.note(m.meter.cost())
-		m.note(journal.Entry{Kind: journal.Leaving})
-		limit = leaveLimit
+		m.recordNow(m.meter.usageEntry())
+		m.recordNow(journal.Entry{Kind: journal.Leaving})
+		timeout = leaveTimeout
 	}
 	go func() {
 		defer close(done)
@@ -315,8 +321,8 @@ func (m *member) end(ctx context.Context) {
 	select {
 	case <-done:
 		if ctx.Err() == nil {
-			m.note(journal.Entry{Kind: journal.Ended})
+			m.recordNow(journal.Entry{Kind: journal.Ended})
 		}
-	case <-time.After(limit):
+	case <-time.After(timeout):
 	}
 }

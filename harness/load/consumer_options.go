@@ -10,19 +10,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// settings are what the models assume of a franz-go member, each set on purpose.
-func (m *member) settings() (*settings, error) {
+// buildOptions returns the kgo options for a consumer. It explicitly sets everything that the
+// simulation models assume about a franz-go consumer.
+func (m *consumer) buildOptions() (*clientOptions, error) {
 	c := &m.group.Config
-	s := &settings{}
-	if m.copies != nil { // what both have the member's has the say in
+	s := &clientOptions{}
+	if m.forwarder != nil { // consumer options override the forwarder's producer options
 		var err error
-		if s, err = m.copies.settings(); err != nil {
+		if s, err = m.forwarder.buildOptions(); err != nil {
 			return nil, err
 		}
 	}
-	name := m.plan.entity(0)
-	s.common(&m.plan, ClientID(&m.group.Config.Quota, name))
-	s.kafkaNames(m.group.Settings)
+	name := m.plan.entityName(0)
+	s.setCommon(&m.plan, ClientID(&m.group.Config.Quota, name))
+	s.addScenarioSettingsNote(m.group.Settings)
 	group := m.plan.groupID()
 	topics := make([]string, 0, len(m.group.Topics))
 	for _, t := range m.group.Topics {
@@ -30,14 +31,14 @@ func (m *member) settings() (*settings, error) {
 	}
 	s.set("ConsumerGroup", group, kgo.ConsumerGroup(group))
 	s.set("ConsumeTopics", strings.Join(topics, ","), kgo.ConsumeTopics(topics...))
-	m.balancer(s)
+	m.setBalancer(s)
 	if m.group.Protocol != scenario.ConsumerProtocol {
 		s.set("SessionTimeout", c.SessionTimeout, kgo.SessionTimeout(c.SessionTimeout))
 		s.set("HeartbeatInterval", c.HeartbeatInterval, kgo.HeartbeatInterval(c.HeartbeatInterval))
 	}
 	s.set("RebalanceTimeout", c.RebalanceTimeout, kgo.RebalanceTimeout(c.RebalanceTimeout))
 	if c.StaticMembership {
-		instance := written(m.group.Settings, "group.instance.id") + "-" + strconv.Itoa(m.plan.Member)
+		instance := settingValue(m.group.Settings, "group.instance.id") + "-" + strconv.Itoa(m.plan.Member)
 		s.set("InstanceID", instance, kgo.InstanceID(instance))
 	}
 	s.set("FetchMinBytes", int64(c.FetchMinBytes), kgo.FetchMinBytes(int32(c.FetchMinBytes)))
@@ -51,17 +52,18 @@ func (m *member) settings() (*settings, error) {
 	if c.ReadCommitted {
 		s.set("FetchIsolationLevel", "read_committed", kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	}
-	s.backoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(m.plan.Seed, name, "back-off"))
-	m.reset(s)
-	m.commits(s)
-	// Markers of transactions take offsets: with them it is known that a partition is read to its end.
+	s.setRetryBackoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(m.plan.Seed, name, "back-off"))
+	m.setOffsetReset(s)
+	m.setAutoCommit(s)
+	// Transaction markers occupy offsets, so they are needed to detect that a partition has been
+	// read to its end.
 	s.options = append(s.options, kgo.KeepControlRecords(), kgo.WithHooks(m, &m.meter),
 		kgo.OnPartitionsAssigned(m.onAssigned), kgo.OnPartitionsRevoked(m.onRevoked), kgo.OnPartitionsLost(m.onLost))
 	return s, nil
 }
 
-// balancer chooses the protocol and the assignor.
-func (m *member) balancer(s *settings) {
+// setBalancer selects the rebalance protocol and the assignor.
+func (m *consumer) setBalancer(s *clientOptions) {
 	switch m.group.Protocol {
 	case scenario.Eager:
 		switch m.group.Config.Assignor {
@@ -79,9 +81,9 @@ func (m *member) balancer(s *settings) {
 	}
 }
 
-// reset is auto.offset.reset: where a group without a commit begins, and where a
-// member goes on whose position is no longer in the log.
-func (m *member) reset(s *settings) {
+// setOffsetReset applies auto.offset.reset, which determines where a consumer starts if it has no
+// committed offset or its position is out of range.
+func (m *consumer) setOffsetReset(s *clientOptions) {
 	c := &m.group.Config
 	switch {
 	case c.ResetRewind > 0:
@@ -97,15 +99,15 @@ func (m *member) reset(s *settings) {
 	}
 }
 
-// commits chooses who commits. After processing it is kgo's own timer, which
-// commits what was polled before the poll in hand: nothing of it counts as
-// processed before the next poll begins.
-func (m *member) commits(s *settings) {
+// setAutoCommit enables kgo's auto-commit for groups that commit after processing, and disables it
+// otherwise. Auto-commit covers only earlier polls: records do not count as processed until the
+// next poll begins.
+func (m *consumer) setAutoCommit(s *clientOptions) {
 	if m.group.Commit != scenario.CommitAfterProcessing {
 		s.set("DisableAutoCommit", true, kgo.DisableAutoCommit())
 		return
 	}
 	interval := m.group.Config.AutoCommitInterval
 	s.set("AutoCommitInterval", interval, kgo.AutoCommitInterval(interval))
-	s.options = append(s.options, kgo.AutoCommitCallback(m.committed))
+	s.options = append(s.options, kgo.AutoCommitCallback(m.onCommit))
 }

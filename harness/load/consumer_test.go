@@ -14,14 +14,15 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// group is a consumer group that processes a record in that time.
-func group(more, processing string) string {
+// consumerGroupYAML returns the YAML for a two-member consumer group with extra keys and a
+// processing spec.
+func consumerGroupYAML(extraKeys, processing string) string {
 	return `consumers:
-  - {group: readers, topics: [events], members: 2, client: franz-go, processing: {` + processing + "}, " + more + "}\n"
+  - {group: readers, topics: [events], members: 2, client: franz-go, processing: {` + processing + "}, " + extraKeys + "}\n"
 }
 
-// put writes n records of ours to the topic.
-func put(t *testing.T, c *kfake.Cluster, n int) {
+// produceRecords produces n records with valid harness values to the topic "events".
+func produceRecords(t *testing.T, c *kfake.Cluster, n int) {
 	t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
 	if err != nil {
@@ -31,7 +32,7 @@ func put(t *testing.T, c *kfake.Cluster, n int) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	for i := range n {
-		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeValue(journal.ID{Instance: 9, Sequence: uint64(i)}, int64(i), 100)}, func(_ *kgo.Record, err error) {
+		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeValue(journal.RecordID{Instance: 9, Sequence: uint64(i)}, int64(i), 100)}, func(_ *kgo.Record, err error) {
 			if err != nil {
 				t.Error(err)
 			}
@@ -42,85 +43,85 @@ func put(t *testing.T, c *kfake.Cluster, n int) {
 	}
 }
 
-// A spot is an offset of a partition.
-type spot struct {
+// A partitionOffset identifies a record by partition and offset.
+type partitionOffset struct {
 	partition int32
 	offset    int64
 }
 
-// processed counts how often the record at each spot was processed.
-func processed(files ...journal.File) map[spot]int {
-	times := map[spot]int{}
+// processedCounts counts how often each record was processed according to the journals.
+func processedCounts(files ...journal.File) map[partitionOffset]int {
+	times := map[partitionOffset]int{}
 	for _, f := range files {
 		for _, e := range f.Entries {
 			if e.Kind == journal.Processed {
-				times[spot{e.Partition, e.Offset}]++
+				times[partitionOffset{e.Partition, e.Offset}]++
 			}
 		}
 	}
 	return times
 }
 
-// owns follows what a member owns through its journal.
-func owns(f journal.File) map[int32]bool {
+// ownedPartitions replays a consumer's journal and returns the partitions that it owns at the end.
+func ownedPartitions(f journal.File) map[int32]bool {
 	owned := map[int32]bool{}
 	for _, e := range f.Entries {
 		switch e.Kind { //nolint:exhaustive // the others do not matter here
 		case journal.Assigned:
 			owned[e.Partition] = true
-		case journal.Revoked, journal.Lost:
+		case journal.Revoked, journal.PartitionLost:
 			delete(owned, e.Partition)
 		}
 	}
 	return owned
 }
 
-// TestMembersShareTheTopic lets a second member join and the first one leave:
-// every record is processed, each partition has one owner, positions are committed
-// before partitions go.
-func TestMembersShareTheTopic(t *testing.T) {
+// TestRebalanceHandsOverPartitionsAndCommits has a second consumer join and the first one leave.
+// Every record must be processed, each partition must have one owner, and offsets must be committed
+// before partitions are revoked.
+func TestRebalanceHandsOverPartitionsAndCommits(t *testing.T) {
 	t.Parallel()
 	for _, protocol := range []string{
 		"protocol: eager, config: {", "protocol: eager, config: {partition.assignment.strategy: sticky, ", "protocol: cooperative, config: {",
 	} {
 		t.Run(protocol, func(t *testing.T) {
 			t.Parallel()
-			c := fake(t)
-			put(t, c, 600)
-			spec := parse(t, group(protocol+"heartbeat.interval.ms: 100, session.timeout.ms: 6000}", "time: 0.1 ms"))
+			c := startFakeCluster(t)
+			produceRecords(t, c, 600)
+			spec := specWithClients(t, consumerGroupYAML(protocol+"heartbeat.interval.ms: 100, session.timeout.ms: 6000}", "time: 0.1 ms"))
 			first := newPlan(t, spec, c, journal.RoleConsumer)
-			one := start(t, first)
-			until(t, first.Journal, "the first member has it all", atLeast(600, journal.Processed))
+			one := startInProcess(t, first)
+			waitForJournal(t, first.Journal, "the first member has it all", atLeast(600, journal.Processed))
 			second := newPlan(t, spec, c, journal.RoleConsumer)
 			second.Member = 2
-			two := start(t, second)
-			until(t, second.Journal, "the second member owns its half", func(entries []journal.Entry) bool {
-				return len(owns(journal.File{Entries: entries})) == 3
+			two := startInProcess(t, second)
+			waitForJournal(t, second.Journal, "the second member owns its half", func(entries []journal.Entry) bool {
+				return len(ownedPartitions(journal.File{Entries: entries})) == 3
 			})
-			put(t, c, 600)
-			until(t, second.Journal, "the second member works", atLeast(100, journal.Processed))
-			f1 := one.leave()
-			until(t, second.Journal, "the second member owns it all", func(entries []journal.Entry) bool {
-				return len(owns(journal.File{Entries: entries})) == 6
+			produceRecords(t, c, 600)
+			waitForJournal(t, second.Journal, "the second member works", atLeast(100, journal.Processed))
+			f1 := one.shutDown()
+			waitForJournal(t, second.Journal, "the second member owns it all", func(entries []journal.Entry) bool {
+				return len(ownedPartitions(journal.File{Entries: entries})) == 6
 			})
-			put(t, c, 600)
-			until(t, second.Journal, "the rest is read", func(entries []journal.Entry) bool {
-				return len(processed(f1, journal.File{Entries: entries})) == 1800
+			produceRecords(t, c, 600)
+			waitForJournal(t, second.Journal, "the rest is read", func(entries []journal.Entry) bool {
+				return len(processedCounts(f1, journal.File{Entries: entries})) == 1800
 			})
-			f2 := two.leave()
-			again := 0
-			for _, n := range processed(f1, f2) {
-				again += n - 1
+			f2 := two.shutDown()
+			duplicates := 0
+			for _, n := range processedCounts(f1, f2) {
+				duplicates += n - 1
 			}
-			if again > 0 {
-				t.Logf("%d records were processed again", again)
+			if duplicates > 0 {
+				t.Logf("%d records were processed again", duplicates)
 			}
 			for _, f := range []journal.File{f1, f2} {
-				if left := owns(f); len(left) > 0 || f.Entries[len(f.Entries)-1].Kind != journal.Ended {
+				if left := ownedPartitions(f); len(left) > 0 || f.Entries[len(f.Entries)-1].Kind != journal.Ended {
 					t.Errorf("member %d left with %v, its last entry is %v", f.Header.Member, left, f.Entries[len(f.Entries)-1])
 				}
 			}
-			at := committed(t, c)
+			at := committedOffsets(t, c)
 			total := int64(0)
 			for _, offset := range at {
 				total += offset
@@ -132,21 +133,22 @@ func TestMembersShareTheTopic(t *testing.T) {
 	}
 }
 
-// TestConsumerProtocol has the broker assign the partitions.
-func TestConsumerProtocol(t *testing.T) {
+// TestConsumerProtocolAssignsAndCommits checks a consumer that uses broker-side assignment
+// (KIP-848).
+func TestConsumerProtocolAssignsAndCommits(t *testing.T) {
 	t.Parallel()
-	c := fake(t)
-	put(t, c, 60)
-	p := newPlan(t, parse(t, group("protocol: consumer", "time: 0.1 ms")), c, journal.RoleConsumer)
-	r := start(t, p)
-	until(t, p.Journal, "all is read", atLeast(60, journal.Processed))
-	if f := r.leave(); count(f.Entries, journal.Assigned) != 6 || count(f.Entries, journal.Committed) != 6 {
-		t.Errorf("%d partitions were assigned and %d committed, want 6", count(f.Entries, journal.Assigned), count(f.Entries, journal.Committed))
+	c := startFakeCluster(t)
+	produceRecords(t, c, 60)
+	p := newPlan(t, specWithClients(t, consumerGroupYAML("protocol: consumer", "time: 0.1 ms")), c, journal.RoleConsumer)
+	r := startInProcess(t, p)
+	waitForJournal(t, p.Journal, "all is read", atLeast(60, journal.Processed))
+	if f := r.shutDown(); countEntries(f.Entries, journal.Assigned) != 6 || countEntries(f.Entries, journal.Committed) != 6 {
+		t.Errorf("%d partitions were assigned and %d committed, want 6", countEntries(f.Entries, journal.Assigned), countEntries(f.Entries, journal.Committed))
 	}
 }
 
-// committed is what the group has committed by partition.
-func committed(t *testing.T, c *kfake.Cluster) map[int32]int64 {
+// committedOffsets returns the test group's committed offset for each partition.
+func committedOffsets(t *testing.T, c *kfake.Cluster) map[int32]int64 {
 	t.Helper()
 	at := map[int32]int64{}
 	info := c.GroupInfo("readers")
@@ -159,35 +161,35 @@ func committed(t *testing.T, c *kfake.Cluster) map[int32]int64 {
 	return at
 }
 
-// TestWhoCommitsWhen looks at a member in the middle of a poll of 20 records of
-// 50 ms, after polls before it.
-func TestWhoCommitsWhen(t *testing.T) {
+// TestCommitModeDeterminesCommittedOffsets checks the committed offsets of each commit mode while a
+// consumer is halfway through a poll of 20 records, after earlier polls have completed.
+func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		commit string
-		check  func(handed, done, committed int64) bool
+		check  func(polledCount, done, committed int64) bool
 		want   string
 	}{
-		{"after_each_poll", func(handed, done, committed int64) bool { return committed == done/20*20 }, "the polls before"},
-		{"before_processing", func(handed, _, committed int64) bool { return committed == handed }, "the poll in hand too"},
-		{"after_processing", func(handed, done, committed int64) bool { return committed <= done/20*20 }, "no more than the polls before"},
+		{"after_each_poll", func(polledCount, done, committed int64) bool { return committed == done/20*20 }, "the polls before"},
+		{"before_processing", func(polledCount, _, committed int64) bool { return committed == polledCount }, "the poll in hand too"},
+		{"after_processing", func(polledCount, done, committed int64) bool { return committed <= done/20*20 }, "no more than the polls before"},
 	} {
 		t.Run(test.commit, func(t *testing.T) {
 			t.Parallel()
-			c := fake(t)
-			put(t, c, 600)
-			spec := parse(t, group("commit: "+test.commit+", config: {max.poll.records: 20, auto.commit.interval.ms: 200}", "time: 20 ms"))
+			c := startFakeCluster(t)
+			produceRecords(t, c, 600)
+			spec := specWithClients(t, consumerGroupYAML("commit: "+test.commit+", config: {max.poll.records: 20, auto.commit.interval.ms: 200}", "time: 20 ms"))
 			p := newPlan(t, spec, c, journal.RoleConsumer)
-			r := start(t, p)
-			f := until(t, p.Journal, "the middle of the third poll", func(entries []journal.Entry) bool {
-				n := count(entries, journal.Processed)
-				return n >= 50 && n%20 == 10 && count(entries, journal.Committed) > 0
+			r := startInProcess(t, p)
+			f := waitForJournal(t, p.Journal, "the middle of the third poll", func(entries []journal.Entry) bool {
+				n := countEntries(entries, journal.Processed)
+				return n >= 50 && n%20 == 10 && countEntries(entries, journal.Committed) > 0
 			})
-			var handed, done, last int64
+			var polledCount, done, last int64
 			for _, e := range f.Entries {
 				switch e.Kind { //nolint:exhaustive // the others do not matter here
 				case journal.Polled:
-					handed += int64(e.Count)
+					polledCount += int64(e.Count)
 				case journal.Processed:
 					done++
 				case journal.Committed:
@@ -195,50 +197,49 @@ func TestWhoCommitsWhen(t *testing.T) {
 				}
 			}
 			sum := int64(0)
-			for _, offset := range committed(t, c) {
+			for _, offset := range committedOffsets(t, c) {
 				sum += offset
 			}
-			if !test.check(handed, done, sum) {
-				t.Errorf("%d records handed out, %d processed, %d committed; want %s", handed, done, sum, test.want)
+			if !test.check(polledCount, done, sum) {
+				t.Errorf("%d records handed out, %d processed, %d committed; want %s", polledCount, done, sum, test.want)
 			}
-			r.leave()
-			f = read(t, p.Journal)
+			r.shutDown()
+			f = readJournal(t, p.Journal)
 			sum = 0
-			for _, offset := range committed(t, c) {
+			for _, offset := range committedOffsets(t, c) {
 				sum += offset
 			}
-			if n := count(f.Entries, journal.Processed); int64(n) != sum {
+			if n := countEntries(f.Entries, journal.Processed); int64(n) != sum {
 				t.Errorf("%d records are processed and %d committed once the member has left", n, sum)
 			}
 		})
 	}
 }
 
-// TestCommitsThatFailAreNoted refuses commits.
-func TestCommitsThatFailAreNoted(t *testing.T) {
+func TestFailedCommitsAreJournaled(t *testing.T) {
 	t.Parallel()
-	c := fake(t)
-	put(t, c, 10)
-	refuse(c)
-	spec := parse(t, group("commit: after_each_poll", "time: 0.1 ms"))
+	c := startFakeCluster(t)
+	produceRecords(t, c, 10)
+	rejectCommits(c)
+	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 0.1 ms"))
 	p := newPlan(t, spec, c, journal.RoleConsumer)
-	start(t, p)
-	f := until(t, p.Journal, "a commit fails", atLeast(1, journal.CommitFailed))
+	startInProcess(t, p)
+	f := waitForJournal(t, p.Journal, "a commit fails", atLeast(1, journal.CommitFailed))
 	for _, e := range f.Entries {
-		if e.Kind == journal.Committed || e.Kind == journal.CommitFailed && e.Code != refusal().Code {
-			t.Errorf("%+v, want the code %d", e, refusal().Code)
+		if e.Kind == journal.Committed || e.Kind == journal.CommitFailed && e.Code != commitRejectionError().Code {
+			t.Errorf("%+v, want the code %d", e, commitRejectionError().Code)
 		}
 	}
 }
 
 func TestAtMostOnceProcessesNothingBeforeItsCommit(t *testing.T) {
 	t.Parallel()
-	c := fake(t)
-	put(t, c, 10)
-	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: refusal(), Count: 2})
-	p := newPlan(t, parse(t, group("delivery: at_most_once", "time: 0.1 ms")), c, journal.RoleConsumer)
-	start(t, p)
-	f := until(t, p.Journal, "all are processed", atLeast(10, journal.Processed))
+	c := startFakeCluster(t)
+	produceRecords(t, c, 10)
+	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: commitRejectionError(), Count: 2})
+	p := newPlan(t, specWithClients(t, consumerGroupYAML("delivery: at_most_once", "time: 0.1 ms")), c, journal.RoleConsumer)
+	startInProcess(t, p)
+	f := waitForJournal(t, p.Journal, "all are processed", atLeast(10, journal.Processed))
 	upTo := map[int32]int64{}
 	for _, e := range f.Entries {
 		if e.Kind == journal.Committed {
@@ -247,68 +248,68 @@ func TestAtMostOnceProcessesNothingBeforeItsCommit(t *testing.T) {
 			t.Errorf("offset %d of partition %d was processed when %d was committed", e.Offset, e.Partition, upTo[e.Partition])
 		}
 	}
-	if count(f.Entries, journal.CommitFailed) == 0 {
+	if countEntries(f.Entries, journal.CommitFailed) == 0 {
 		t.Error("no commit has failed")
 	}
 }
 
-// TestWorkTakesItsTime drives the clock of a member through a poll: ends of
-// records as the law has them, on one thread and on three.
-func TestWorkTakesItsTime(t *testing.T) {
+// TestProcessingTakesConfiguredTime checks that the records of a poll complete at the configured
+// rate, with one thread and with three.
+func TestProcessingTakesConfiguredTime(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
-		processing string
-		records    int
-		least      time.Duration
+		processing  string
+		records     int
+		minDuration time.Duration
 	}{
 		{"time: 0.05 ms", 2000, 100 * time.Millisecond},
 		{"time: 2 ms", 50, 100 * time.Millisecond},
-		{"time: 6 ms, threads: 3", 50, 102 * time.Millisecond}, // 17 rounds
+		{"time: 6 ms, threads: 3", 50, 102 * time.Millisecond}, // 50 records on 3 threads take 17 rounds
 	} {
 		t.Run(test.processing, func(t *testing.T) {
 			t.Parallel()
-			spec := parse(t, group("commit: after_each_poll", test.processing))
-			m, ends := poll(t, spec, test.records)
+			spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", test.processing))
+			m, ends := processOnePoll(t, spec, test.records)
 			took := time.Duration(ends[len(ends)-1] - ends[0])
-			if len(ends)-1 != test.records || took < test.least {
-				t.Errorf("%d records took %v, want %d in no less than %v", len(ends)-1, took, test.records, test.least)
+			if len(ends)-1 != test.records || took < test.minDuration {
+				t.Errorf("%d records took %v, want %d in no less than %v", len(ends)-1, took, test.records, test.minDuration)
 			}
 			for i := 1; i < len(ends); i++ {
 				if ends[i] < ends[i-1] {
 					t.Fatalf("record %d ended %d ns before the one before it", i, ends[i-1]-ends[i])
 				}
 			}
-			m.slow.Store(0x4008000000000000) // 3
-			began := now()
-			m.process(t.Context(), began, batch(10))
-			if law := m.group.Processing; time.Duration(now()-began)+credit < 10*3*law.Time/time.Duration(law.Threads)-law.Time {
-				t.Errorf("slowed by 3, 10 records of %v took %v", law.Time, time.Duration(now()-began))
+			m.slowdownBits.Store(0x4008000000000000) // float64 bits of 3
+			began := nowNanos()
+			m.process(t.Context(), began, polledRecords(10))
+			if config := m.group.Processing; time.Duration(nowNanos()-began)+maxOversleepCredit < 10*3*config.Time/time.Duration(config.Threads)-config.Time {
+				t.Errorf("slowed by 3, 10 records of %v took %v", config.Time, time.Duration(nowNanos()-began))
 			}
 		})
 	}
 }
 
-func batch(n int) []polled {
-	all := make([]polled, n)
+func polledRecords(n int) []polledRecord {
+	all := make([]polledRecord, n)
 	for i := range all {
-		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeValue(journal.ID{Sequence: uint64(i)}, 0, 0)}
+		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeValue(journal.RecordID{Sequence: uint64(i)}, 0, 0)}
 	}
 	return all
 }
 
-// TestDrawsHaveTheLawsMean compares the mean of 20,000 draws: its standard error
-// is the law's standard deviation over √20,000; five are allowed.
-func TestDrawsHaveTheLawsMean(t *testing.T) {
+// TestProcessingTimeSamplesHaveConfiguredMean checks the mean of 20,000 samples. The tolerance is
+// five standard errors, each being the distribution's standard deviation divided by √20,000.
+func TestProcessingTimeSamplesHaveConfiguredMean(t *testing.T) {
 	t.Parallel()
 	for processing, deviation := range map[string]float64{
 		"time: 1 ms": 0, "time: 1 ms, distribution: exponential": 1, "time: 1 ms, distribution: lognormal, p99: 5 ms": 1.2,
 	} {
-		spec := parse(t, group("commit: after_each_poll", processing))
-		w := newWork(&Plan{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seed: 3}, &spec.Groups[0])
+		spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", processing))
+		w := newRecordProcessor(&Plan{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seed: 3}, &spec.Groups[0])
 		const n = 20_000
 		sum := 0.0
 		for range n {
-			sum += w.draw(2).Seconds() * 1000
+			sum += w.sampleDuration(2).Seconds() * 1000
 		}
 		if mean := sum / n; mean < 2-2*5*deviation/141.4-1e-9 || mean > 2+2*5*deviation/141.4+1e-9 {
 			t.Errorf("%s: twice as slow, the mean is %.4f ms, want 2", processing, mean)
@@ -316,29 +317,30 @@ func TestDrawsHaveTheLawsMean(t *testing.T) {
 	}
 }
 
-// TestStaticMembersAreNamed gives each member an instance id of its own.
-func TestStaticMembersAreNamed(t *testing.T) {
+// TestStaticMemberHasOwnInstanceID checks that group.instance.id includes the member number, and
+// that a static member stays in the group after it shuts down.
+func TestStaticMemberHasOwnInstanceID(t *testing.T) {
 	t.Parallel()
-	c := fake(t)
-	spec := parse(t, group("config: {group.instance.id: reader}", "time: 0.1 ms"))
+	c := startFakeCluster(t)
+	spec := specWithClients(t, consumerGroupYAML("config: {group.instance.id: reader}", "time: 0.1 ms"))
 	p := newPlan(t, spec, c, journal.RoleConsumer)
 	p.Member = 2
-	r := start(t, p)
-	until(t, p.Journal, "the member owns the topic", atLeast(6, journal.Assigned))
+	r := startInProcess(t, p)
+	waitForJournal(t, p.Journal, "the member owns the topic", atLeast(6, journal.Assigned))
 	info := c.GroupInfo("readers")
 	if len(info.Members) != 1 || info.Members[0].InstanceID == nil || *info.Members[0].InstanceID != "reader-2" {
 		t.Errorf("the group's members are %+v, want one named reader-2", info.Members)
 	}
-	r.leave()
+	r.shutDown()
 	if info := c.GroupInfo("readers"); len(info.Members) != 1 {
 		t.Errorf("%d members are left after a static one has ended, want its place to be kept", len(info.Members))
 	}
 }
 
-func TestPlansThatCannotBe(t *testing.T) {
+func TestRunRejectsInvalidPlans(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, group("commit: after_each_poll", "time: 1 ms"))
-	java := parse(t, "producers: [{name: p, topic: events, rate: 1/s, record_size: 1 KiB}]\n")
+	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
+	java := specWithClients(t, "producers: [{name: p, topic: events, rate: 1/s, record_size: 1 KiB}]\n")
 	for _, p := range []Plan{
 		{},
 		{Spec: spec, Role: journal.RoleConsumer, Member: 1},

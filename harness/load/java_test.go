@@ -12,11 +12,11 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// TestJavaPlans: the scenario's settings reach Kafka's own library as they are, with what
-// belongs to the run and to other keys of the scenario.
-func TestJavaPlans(t *testing.T) {
+// TestJavaPlanContainsScenarioSettings checks that the scenario's settings reach the Java client
+// unchanged, together with the settings derived from the run and from other scenario keys.
+func TestJavaPlanContainsScenarioSettings(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, `producers:
+	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, instances: 2, rate: 400/s, record_size: 300 B, keys: {count: 9}, config: {acks: 1, linger.ms: 20}}
   - {name: ledger, topic: events, instances: 2, rate: 4/s, record_size: 300 B, transactions: {every: 1 s}}
 consumers:
@@ -30,7 +30,7 @@ consumers:
 	read := func(role string, index int) (p javaPlan) {
 		path := filepath.Join(t.TempDir(), "plan")
 		plan := Plan{Spec: spec, Role: role, Index: index, Member: 1, Seeds: []string{"10.0.0.1:9096"}, Zero: at, Journal: path + ".journal"}
-		if err := plan.write(path); err != nil {
+		if err := plan.writeFile(path); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(path)
@@ -51,14 +51,14 @@ consumers:
 	}, producer.Clients[1]); diff != "" {
 		t.Error(diff)
 	}
-	offered := Offered(spec, 0, 0)
+	offered := ScheduledTimes(spec, 0, 0)
 	if got, want := len(producer.Records), len(journal.Encode(make([]journal.Entry, len(offered[0])+len(offered[1])))); got != want || got == 0 {
 		t.Errorf("%d bytes of records, want %d", got, want)
 	}
 	for index, want := range []map[string]string{
 		{"group.id": "defaults", "enable.auto.commit": "true"},
-		{"group.id": "careful", "enable.auto.commit": "false", "group.instance.id": "reader-1", strategy: assignors + "CooperativeStickyAssignor"},
-		{"group.id": "spread", "enable.auto.commit": "true", strategy: assignors + "RoundRobinAssignor"},
+		{"group.id": "careful", "enable.auto.commit": "false", "group.instance.id": "reader-1", assignmentStrategyKey: assignorPackage + "CooperativeStickyAssignor"},
+		{"group.id": "spread", "enable.auto.commit": "true", assignmentStrategyKey: assignorPackage + "RoundRobinAssignor"},
 	} {
 		member := read(journal.RoleConsumer, index)
 		for _, name := range []string{"bootstrap.servers", "client.id", "enable.metrics.push"} {
@@ -68,13 +68,13 @@ consumers:
 			t.Error(diff)
 		}
 	}
-	if p := read(journal.RoleProducer, 1); p.Every != time.Second || p.Clients[1]["transactional.id"] != "ledger-1" || producer.Every != 0 {
-		t.Errorf("a producer commits every %s, with %v", p.Every, p.Clients)
+	if p := read(journal.RoleProducer, 1); p.TransactionInterval != time.Second || p.Clients[1]["transactional.id"] != "ledger-1" || producer.TransactionInterval != 0 {
+		t.Errorf("a producer commits every %s, with %v", p.TransactionInterval, p.Clients)
 	}
-	if m := read(journal.RoleConsumer, 4); !m.Waits || m.Commits != "before" {
-		t.Errorf("a group that processes at most once commits %q, and waits: %v", m.Commits, m.Waits)
+	if m := read(journal.RoleConsumer, 4); !m.WaitsForCommit || m.CommitMode != "before" {
+		t.Errorf("a group that processes at most once commits %q, and waits: %v", m.CommitMode, m.WaitsForCommit)
 	}
-	if c := read(journal.RoleConsumer, 3).Copies; c == nil || c.Settings["transactional.id"] != "billing-1" || c.Topic != "copies" || c.Every != 100*time.Millisecond {
+	if c := read(journal.RoleConsumer, 3).Forwarding; c == nil || c.Settings["transactional.id"] != "billing-1" || c.Topic != "copies" || c.TransactionInterval != 100*time.Millisecond {
 		t.Errorf("a group that copies exactly once is told to do so by %+v", c)
 	}
 }

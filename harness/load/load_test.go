@@ -22,12 +22,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// childVariable makes the test binary a client process: see TestMain.
-const childVariable = "LOAD_TEST_PLAN"
+// childEnvVar is the environment variable that makes TestMain run the test binary as a client
+// process.
+const childEnvVar = "LOAD_TEST_PLAN"
 
 // TestMain lets tests start this binary as a client process.
 func TestMain(m *testing.M) {
-	if os.Getenv(childVariable) != "" {
+	if os.Getenv(childEnvVar) != "" {
 		if err := Main(context.Background(), os.Args[len(os.Args)-1], os.Stdin, os.Stdout, os.Stderr); err != nil {
 			_, _ = fmt.Fprintln(os.Stderr, err)
 			os.Exit(1) //nolint:forbidigo // the main of a test
@@ -37,8 +38,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run()) //nolint:forbidigo // the main of a test
 }
 
-// parse reads a scenario of a topic, events, another one for copies, and clients as given.
-func parse(t *testing.T, clients string) *scenario.Spec {
+// specWithClients returns a scenario with the topics "events" and "copies" and the given YAML for
+// its clients.
+func specWithClients(t *testing.T, clients string) *scenario.Spec {
 	t.Helper()
 	text := `scenario: load
 duration: 2 s
@@ -55,9 +57,9 @@ topics: [{name: events, partitions: 6, replication_factor: 3}, {name: copies, pa
 	return spec
 }
 
-// fake is a cluster of the brokers 0 to 2 that lead two partitions each of the
-// topic events.
-func fake(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
+// startFakeCluster starts an in-process cluster in which brokers 0 to 2 each lead two partitions of
+// the topic "events".
+func startFakeCluster(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
 	t.Helper()
 	c, err := kfake.NewCluster(append(more, kfake.NumBrokers(3), kfake.SeedTopics(6, "events"), kfake.GroupMinSessionTimeout(time.Second),
 		kfake.BrokerConfigs(map[string]string{"group.initial.rebalance.delay.ms": "0"}))...)
@@ -81,34 +83,34 @@ func newPlan(t *testing.T, spec *scenario.Spec, c *kfake.Cluster, role string) P
 	}
 }
 
-// A running client process of this one.
-type running struct {
+// An inProcessClient is a client plan that runs in a goroutine of the test process.
+type inProcessClient struct {
 	t        *testing.T
 	plan     Plan
 	commands *io.PipeWriter
 	done     chan error
 }
 
-func start(t *testing.T, p Plan) *running {
+func startInProcess(t *testing.T, p Plan) *inProcessClient {
 	t.Helper()
 	in, out := io.Pipe()
-	r := &running{t: t, plan: p, commands: out, done: make(chan error, 1)}
+	r := &inProcessClient{t: t, plan: p, commands: out, done: make(chan error, 1)}
 	go func() { r.done <- Run(context.Background(), p, in) }()
 	t.Cleanup(func() { _ = out.Close() })
 	return r
 }
 
-func (r *running) say(line string) {
+func (r *inProcessClient) sendCommand(line string) {
 	r.t.Helper()
 	if _, err := io.WriteString(r.commands, line+"\n"); err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-// leave ends the process in good order and returns its journal.
-func (r *running) leave() journal.File {
+// shutDown stops the client gracefully and returns its journal.
+func (r *inProcessClient) shutDown() journal.File {
 	r.t.Helper()
-	r.say(`{"leave":true}`)
+	r.sendCommand(`{"leave":true}`)
 	select {
 	case err := <-r.done:
 		if err != nil {
@@ -117,10 +119,10 @@ func (r *running) leave() journal.File {
 	case <-time.After(30 * time.Second):
 		r.t.Fatal("the process did not leave")
 	}
-	return read(r.t, r.plan.Journal)
+	return readJournal(r.t, r.plan.Journal)
 }
 
-func read(t *testing.T, path string) journal.File {
+func readJournal(t *testing.T, path string) journal.File {
 	t.Helper()
 	f, err := journal.Read(path)
 	if err != nil {
@@ -129,8 +131,8 @@ func read(t *testing.T, path string) journal.File {
 	return f
 }
 
-// until waits for a journal that pleases, and returns it.
-func until(t *testing.T, path, what string, pleases func([]journal.Entry) bool) journal.File {
+// waitForJournal polls a journal until cond is true of its entries, and returns the journal.
+func waitForJournal(t *testing.T, path, what string, cond func([]journal.Entry) bool) journal.File {
 	t.Helper()
 	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		f, err := journal.Read(path)
@@ -140,7 +142,7 @@ func until(t *testing.T, path, what string, pleases func([]journal.Entry) bool) 
 		if err != nil {
 			t.Fatal(err)
 		}
-		if pleases(f.Entries) {
+		if cond(f.Entries) {
 			return f
 		}
 	}
@@ -148,7 +150,7 @@ func until(t *testing.T, path, what string, pleases func([]journal.Entry) bool) 
 	return journal.File{}
 }
 
-func count(entries []journal.Entry, kind journal.Kind) int {
+func countEntries(entries []journal.Entry, kind journal.Kind) int {
 	n := 0
 	for i := range entries {
 		if entries[i].Kind == kind {
@@ -159,12 +161,12 @@ func count(entries []journal.Entry, kind journal.Kind) int {
 }
 
 func atLeast(n int, kind journal.Kind) func([]journal.Entry) bool {
-	return func(entries []journal.Entry) bool { return count(entries, kind) >= n }
+	return func(entries []journal.Entry) bool { return countEntries(entries, kind) >= n }
 }
 
-// inLog reads the whole log back but for aborted transactions: how often each record is
-// in it, and at which offsets.
-func inLog(t *testing.T, c *kfake.Cluster) map[journal.ID][]kgo.Record {
+// readCommittedRecords reads the topic "events" with read_committed isolation and returns every
+// occurrence of each record ID.
+func readCommittedRecords(t *testing.T, c *kfake.Cluster) map[journal.RecordID][]kgo.Record {
 	t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...), kgo.ConsumeTopics("events"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords())
@@ -178,16 +180,16 @@ func inLog(t *testing.T, c *kfake.Cluster) map[journal.ID][]kgo.Record {
 	if err != nil {
 		t.Fatal(err)
 	}
-	left := int64(0)
-	ends.Each(func(o kadm.ListedOffset) { left += o.Offset })
-	all := map[journal.ID][]kgo.Record{}
-	for left > 0 {
+	remaining := int64(0)
+	ends.Each(func(o kadm.ListedOffset) { remaining += o.Offset })
+	all := map[journal.RecordID][]kgo.Record{}
+	for remaining > 0 {
 		fetches := cl.PollFetches(ctx)
 		if err := ctx.Err(); err != nil {
 			t.Fatal(err)
 		}
 		fetches.EachRecord(func(r *kgo.Record) {
-			left--
+			remaining--
 			if r.Attrs.IsControl() {
 				return
 			}
@@ -201,27 +203,27 @@ func inLog(t *testing.T, c *kfake.Cluster) map[journal.ID][]kgo.Record {
 	return all
 }
 
-// refusal is what refuse answers commits with.
-func refusal() *kerr.Error { return kerr.GroupAuthorizationFailed }
+// commitRejectionError returns the error with which rejectCommits fails offset commits.
+func commitRejectionError() *kerr.Error { return kerr.GroupAuthorizationFailed }
 
-func refuse(c *kfake.Cluster) {
-	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: refusal(), Count: -1})
+func rejectCommits(c *kfake.Cluster) {
+	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: commitRejectionError(), Count: -1})
 }
 
-// poll lets a member's application work off that many records at once, and
-// returns when it began and when each record was done.
-func poll(t *testing.T, spec *scenario.Spec, records int) (*member, []int64) {
+// processOnePoll has a consumer process the given number of records as one poll. The returned times
+// are the start, followed by each record's completion.
+func processOnePoll(t *testing.T, spec *scenario.Spec, records int) (*consumer, []int64) {
 	t.Helper()
 	p := Plan{Spec: spec, Role: journal.RoleConsumer, Member: 1, Journal: filepath.Join(t.TempDir(), "journal")}
 	r := &runner{plan: p}
-	r.slow.Store(0x3ff0000000000000) // 1
-	if err := r.begin(nil); err != nil {
+	r.slowdownBits.Store(0x3ff0000000000000) // float64 bits of 1
+	if err := r.createJournal(nil); err != nil {
 		t.Fatal(err)
 	}
-	m := &member{runner: r, group: &spec.Groups[0], work: newWork(&p, &spec.Groups[0])}
-	ends := []int64{now()}
-	m.process(t.Context(), ends[0], batch(records))
-	for _, e := range read(t, p.Journal).Entries {
+	m := &consumer{runner: r, group: &spec.Groups[0], processor: newRecordProcessor(&p, &spec.Groups[0])}
+	ends := []int64{nowNanos()}
+	m.process(t.Context(), ends[0], polledRecords(records))
+	for _, e := range readJournal(t, p.Journal).Entries {
 		ends = append(ends, e.At)
 	}
 	return m, ends

@@ -14,14 +14,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Settings collects a client's options and what the journal says about them.
-type settings struct {
+// clientOptions collects a client's kgo options and their descriptions for the journal header.
+type clientOptions struct {
 	options []kgo.Opt
 	notes   map[string]string
 }
 
-// set adds an option under kgo's name for it.
-func (s *settings) set(name string, value any, o kgo.Opt) {
+// set adds a kgo option and records its value under its kgo name.
+func (s *clientOptions) set(name string, value any, o kgo.Opt) {
 	s.options = append(s.options, o)
 	if s.notes == nil {
 		s.notes = map[string]string{}
@@ -29,43 +29,42 @@ func (s *settings) set(name string, value any, o kgo.Opt) {
 	s.notes[name] = fmt.Sprint(value)
 }
 
-// remark adds words to the journal's header.
-func (s *settings) remark(name, words string) {
+// addNote adds a note to the journal header.
+func (s *clientOptions) addNote(name, text string) {
 	if s.notes == nil {
 		s.notes = map[string]string{}
 	}
-	s.notes[name] = words
+	s.notes[name] = text
 }
 
-// common are the settings that producers and members share. What is not set is
-// kgo's default: 10 s to dial, connections closed after 30 s without use, 20
-// retries of a request.
-func (s *settings) common(p *Plan, who string) {
+// setCommon sets the options shared by producers and consumers. Everything else keeps kgo's
+// default: a 10 s dial timeout, a 30 s idle connection timeout and 20 retries per request.
+func (s *clientOptions) setCommon(p *Plan, clientID string) {
 	s.set("SeedBrokers", strings.Join(p.Seeds, ","), kgo.SeedBrokers(p.Seeds...))
-	s.set("ClientID", who, kgo.ClientID(who))
-	// Telemetry would be requests of their own, which no model has.
+	s.set("ClientID", clientID, kgo.ClientID(clientID))
+	// Telemetry would add requests that the models do not simulate.
 	s.set("DisableClientMetrics", true, kgo.DisableClientMetrics())
-	// A connection that is accepted and closed at once, as by a broker killed in
-	// that moment or a proxy in front of one that is down, is a failed connection and
-	// no reason to give records up (kafka.md J.10).
+	// A connection may be accepted and closed immediately, by a broker that was just killed or by a
+	// proxy in front of a broker that is down. Treat that as a connection failure and retry,
+	// instead of failing the records (kafka.md J.10).
 	s.set("AlwaysRetryEOF", true, kgo.AlwaysRetryEOF())
-	s.remark("client", "franz-go "+kgoVersion())
+	s.addNote("client", "franz-go "+kgoVersion())
 }
 
-// ClientID is what a client calls itself. Those that share a quota have the same id, by which brokers know them: nobody logs
-// in here.
-func ClientID(q *scenario.Quota, own string) string {
+// ClientID returns the client.id for a client. Clients that share a quota get the same ID, because
+// the harness does not authenticate and brokers can apply quotas only by client ID.
+func ClientID(q *scenario.Quota, entityName string) string {
 	if q.Of != "" {
 		return strings.ReplaceAll(q.Of, " ", "-")
 	}
-	return strings.ReplaceAll(own, "/", "-")
+	return strings.ReplaceAll(entityName, "/", "-")
 }
 
-// backoff is kgo's default law with another beginning: it doubles with each
-// failure in a row up to a limit, give or take 20 % (kgo config.go defaultCfg).
-func (s *settings) backoff(base, most time.Duration, stream rng.Stream) {
+// setRetryBackoff applies kgo's default backoff formula with a custom base: the delay doubles with
+// each consecutive failure up to maxBackoff, with ±20 % jitter (kgo config.go defaultCfg).
+func (s *clientOptions) setRetryBackoff(base, maxBackoff time.Duration, stream rng.Stream) {
 	var mutex sync.Mutex
-	s.set("RetryBackoffFn", fmt.Sprintf("%v·2^(n-1) ±20 %%, at most %v", base, most), kgo.RetryBackoffFn(func(fails int) time.Duration {
+	s.set("RetryBackoffFn", fmt.Sprintf("%v·2^(n-1) ±20 %%, at most %v", base, maxBackoff), kgo.RetryBackoffFn(func(fails int) time.Duration {
 		if fails <= 0 {
 			return base
 		}
@@ -76,12 +75,13 @@ func (s *settings) backoff(base, most time.Duration, stream rng.Stream) {
 		for range min(fails-1, 40) {
 			d *= 2
 		}
-		return time.Duration(min(d, float64(most)))
+		return time.Duration(min(d, float64(maxBackoff)))
 	}))
 }
 
-// written finds a Kafka setting as the scenario gives it, or "".
-func written(settings []scenario.Setting, name string) string {
+// settingValue returns the value that the scenario gives for a Kafka setting, or "" if it is not
+// set.
+func settingValue(settings []scenario.Setting, name string) string {
 	for _, s := range settings {
 		if s.Name == name {
 			return strings.TrimSpace(s.Value)
@@ -90,15 +90,15 @@ func written(settings []scenario.Setting, name string) string {
 	return ""
 }
 
-// kafkaNames are the settings that the scenario gives, for the journal.
-func (s *settings) kafkaNames(given []scenario.Setting) {
+// addScenarioSettingsNote records the scenario's Kafka settings in the journal header.
+func (s *clientOptions) addScenarioSettingsNote(given []scenario.Setting) {
 	all := map[string]string{}
 	for _, g := range given {
 		all[g.Name] = g.Value
 	}
-	var words []string
+	var pairs []string
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		words = append(words, name+"="+all[name])
+		pairs = append(pairs, name+"="+all[name])
 	}
-	s.remark("config", strings.Join(words, " "))
+	s.addNote("config", strings.Join(pairs, " "))
 }

@@ -8,131 +8,135 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// stickyBytes is how much kgo writes to a partition before it picks again: its
-// default partitioner's (config.go defaultCfg).
+// stickyBytes is how many bytes kgo's default partitioner sends to one partition before it picks
+// another (config.go defaultCfg).
 const stickyBytes = 64 * unit.KiB
 
-// partition chooses the partitioner.
-func (in *instance) partition(s *settings, name string) {
-	own := kgo.UniformBytesPartitioner(int(stickyBytes), true, true, nil)
+// setPartitioner configures the producer's partitioner.
+func (in *producerInstance) setPartitioner(s *clientOptions, name string) {
+	defaultPartitioner := kgo.UniformBytesPartitioner(int(stickyBytes), true, true, nil)
 	if in.spec.Partitioner == scenario.DefaultPartitioner {
-		s.set("RecordPartitioner", "UniformBytesPartitioner(64 KiB, adaptive, keys)", kgo.RecordPartitioner(&probed{own, in.probe}))
+		s.set("RecordPartitioner", "UniformBytesPartitioner(64 KiB, adaptive, keys)", kgo.RecordPartitioner(&probeRejectingPartitioner{defaultPartitioner, in.probe}))
 		return
 	}
-	w := newWatch(in.topic(), in.plan.Spec.Topics[in.spec.Topic].Partitions, &in.spec.Config)
-	avoid := &avoiding{watch: w, underReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSize: int64(in.spec.Config.BatchSize), stream: rng.New(in.plan.Seed, name, "client")}
-	words := "avoid_unavailable"
-	if avoid.underReplicated {
-		words = "avoid_under_replicated"
+	w := newHealthTracker(in.topicName(), in.plan.Spec.Topics[in.spec.Topic].Partitions, &in.spec.Config)
+	avoid := &healthAwarePartitioner{health: w, avoidUnderReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSize: int64(in.spec.Config.BatchSize), stream: rng.New(in.plan.Seed, name, "client")}
+	label := "avoid_unavailable"
+	if avoid.avoidUnderReplicated {
+		label = "avoid_under_replicated"
 	}
-	s.set("RecordPartitioner", words, kgo.RecordPartitioner(&probed{avoid, in.probe}))
+	s.set("RecordPartitioner", label, kgo.RecordPartitioner(&probeRejectingPartitioner{avoid, in.probe}))
 	s.options = append(s.options, kgo.WithHooks(w))
 }
 
-// probed is a partitioner that refuses one record: see instance.connect.
-type probed struct {
+// A probeRejectingPartitioner wraps a partitioner and rejects the probe record that
+// producerInstance.warmUp uses to load topic metadata.
+type probeRejectingPartitioner struct {
 	kgo.Partitioner
 	probe *kgo.Record
 }
 
-// ForTopic is kgo's.
-func (p *probed) ForTopic(topic string) kgo.TopicPartitioner {
-	return &probedTopic{p.Partitioner.ForTopic(topic).(kgo.TopicBackupPartitioner), p.probe}
+// ForTopic implements kgo.Partitioner.
+func (p *probeRejectingPartitioner) ForTopic(topic string) kgo.TopicPartitioner {
+	return &probeRejectingTopicPartitioner{p.Partitioner.ForTopic(topic).(kgo.TopicBackupPartitioner), p.probe}
 }
 
-type probedTopic struct {
+type probeRejectingTopicPartitioner struct {
 	kgo.TopicBackupPartitioner
 	probe *kgo.Record
 }
 
-// PartitionByBackup is kgo's, but for the probe, for which no partition is good.
-func (p *probedTopic) PartitionByBackup(r *kgo.Record, n int, backup kgo.TopicBackupIter) int {
+// PartitionByBackup returns an invalid partition for the probe record and delegates all other
+// records.
+func (p *probeRejectingTopicPartitioner) PartitionByBackup(r *kgo.Record, n int, backup kgo.TopicBackupIter) int {
 	if r == p.probe {
 		return -1
 	}
 	return p.TopicBackupPartitioner.PartitionByBackup(r, n, backup)
 }
 
-// avoiding is kgo's default partitioner for records without a key within the
-// partitions that it likes best, as the model has it (models/kafka/partitioner.go):
-// avoid_unavailable keeps to partitions that would answer soon, as far as the
-// client can tell; avoid_under_replicated moreover to those whose replicas are all
-// in sync and that have no batch waiting.
-type avoiding struct {
-	watch           *watch
-	underReplicated bool
-	batchSize       int64
-	stream          rng.Stream
+// A healthAwarePartitioner behaves like kgo's default partitioner for keyless records, restricted
+// to the healthiest partitions, as in the simulation model (models/kafka/partitioner.go).
+// avoid_unavailable prefers partitions that the client expects to respond quickly.
+// avoid_under_replicated also prefers partitions whose replicas are all in sync and that have no
+// batch waiting.
+type healthAwarePartitioner struct {
+	health               *healthTracker
+	avoidUnderReplicated bool
+	batchSize            int64
+	stream               rng.Stream
 }
 
-// ForTopic is for the one topic of an instance.
-func (a *avoiding) ForTopic(string) kgo.TopicPartitioner {
-	return &avoidingTopic{avoiding: a, onto: -1}
+// ForTopic implements kgo.Partitioner. A producer instance writes to only one topic.
+func (a *healthAwarePartitioner) ForTopic(string) kgo.TopicPartitioner {
+	return &healthAwareTopicPartitioner{healthAwarePartitioner: a, stickyPartition: -1}
 }
 
-type avoidingTopic struct {
-	*avoiding
-	onto     int // partition, or -1
-	produced unit.Bytes
-	buffered []int64 // by partition: records
-	ranks    []int   // by partition: 0 is best
+type healthAwareTopicPartitioner struct {
+	*healthAwarePartitioner
+	stickyPartition int // current partition, or -1 if none is chosen
+	stickyBytesSent unit.Bytes
+	bufferedRecords []int64 // indexed by partition
+	ranks           []int   // indexed by partition; 0 is best
 }
 
-// RequiresConsistency makes kgo count all partitions and not only the writable
-// ones, so that an index is a partition; which are writable the ranks know.
-func (*avoidingTopic) RequiresConsistency(*kgo.Record) bool { return true }
+// RequiresConsistency returns true so that kgo offers all partitions, not only the writable ones,
+// and an index equals the partition number. The ranks account for unwritable partitions.
+func (*healthAwareTopicPartitioner) RequiresConsistency(*kgo.Record) bool { return true }
 
-// Partition is never called: PartitionByBackup is.
-func (*avoidingTopic) Partition(*kgo.Record, int) int { panic("load: partition without a backup") }
+// Partition panics, because kgo calls PartitionByBackup instead.
+func (*healthAwareTopicPartitioner) Partition(*kgo.Record, int) int {
+	panic("load: partition without a backup")
+}
 
-// PartitionByBackup sticks to a partition for 64 KiB, unless there is a better
-// one, and then picks among the best with a weight of 1/(buffered records + 1).
-func (t *avoidingTopic) PartitionByBackup(r *kgo.Record, n int, backup kgo.TopicBackupIter) int {
+// PartitionByBackup stays on one partition for 64 KiB unless a better-ranked one appears. It then
+// picks among the best-ranked partitions with a weight of 1/(buffered records + 1).
+func (t *healthAwareTopicPartitioner) PartitionByBackup(r *kgo.Record, n int, backup kgo.TopicBackupIter) int {
 	size := unit.Bytes(len(r.Value) + recordOverhead(len(r.Value), 0))
-	t.produced += size
-	if t.produced >= stickyBytes {
-		t.onto, t.produced = -1, size
+	t.stickyBytesSent += size
+	if t.stickyBytesSent >= stickyBytes {
+		t.stickyPartition, t.stickyBytesSent = -1, size
 	}
-	best := t.rank(n)
-	if t.onto >= 0 && t.onto < n && t.ranks[t.onto] <= best {
-		return t.onto
+	best := t.updateRanks(n)
+	if t.stickyPartition >= 0 && t.stickyPartition < n && t.ranks[t.stickyPartition] <= best {
+		return t.stickyPartition
 	}
-	if cap(t.buffered) < n {
-		t.buffered = make([]int64, n)
+	if cap(t.bufferedRecords) < n {
+		t.bufferedRecords = make([]int64, n)
 	}
-	t.buffered = t.buffered[:n]
+	t.bufferedRecords = t.bufferedRecords[:n]
 	for backup.Rem() > 0 {
 		p, records := backup.Next()
-		t.buffered[p] = records
+		t.bufferedRecords[p] = records
 	}
 	total := 0.0
-	for p, records := range t.buffered {
+	for p, records := range t.bufferedRecords {
 		if t.ranks[p] == best {
 			total += 1 / float64(records+1)
 		}
 	}
 	drawn := t.stream.Float64() * total
-	for p, records := range t.buffered {
+	for p, records := range t.bufferedRecords {
 		if t.ranks[p] != best {
 			continue
 		}
-		t.onto = p
+		t.stickyPartition = p
 		if drawn -= 1 / float64(records+1); drawn <= 0 {
 			break
 		}
 	}
-	return t.onto
+	return t.stickyPartition
 }
 
-// rank orders n partitions and returns the best rank.
-func (t *avoidingTopic) rank(n int) int {
+// updateRanks recomputes the ranks of n partitions and returns the best one.
+func (t *healthAwareTopicPartitioner) updateRanks(n int) int {
 	if len(t.ranks) < n {
 		t.ranks = make([]int, n)
 	}
 	t.ranks = t.ranks[:n]
-	t.watch.mutex.Lock()
-	defer t.watch.mutex.Unlock()
-	at := now()
+	t.health.mutex.Lock()
+	defer t.health.mutex.Unlock()
+	at := nowNanos()
 	best := worstRank
 	for p := range t.ranks {
 		t.ranks[p] = t.rankOf(at, p)
@@ -141,22 +145,22 @@ func (t *avoidingTopic) rank(n int) int {
 	return best
 }
 
-// worstRank is that of a partition without a leader.
+// worstRank is the rank of a partition without a leader.
 const worstRank = 4
 
-// rankOf is the model's rank.
-func (t *avoidingTopic) rankOf(at int64, p int) int {
-	usable, available, inSync, bytes := t.watch.see(at, p)
+// rankOf ranks a partition's health in the same way as the simulation model. Lower is better.
+func (t *healthAwareTopicPartitioner) rankOf(at int64, p int) int {
+	usable, available, inSync, bytes := t.health.partitionStatus(at, p)
 	switch {
 	case !usable:
 		return worstRank
 	case !available:
 		return worstRank - 1
-	case !t.underReplicated:
+	case !t.avoidUnderReplicated:
 		return 0
 	case !inSync:
 		return 2
-	case bytes > t.batchSize: // a whole batch waits, and one is being filled
+	case bytes > t.batchSize: // a full batch is waiting and another is being filled
 		return 1
 	}
 	return 0

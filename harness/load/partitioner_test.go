@@ -19,43 +19,46 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-func avoider(kind, more string) string {
+func producerYAMLWithPartitioner(kind, more string) string {
 	return `producers:
   - {name: playback, topic: events, rate: 1000/s, record_size: 1 KiB, client: franz-go, partitioner: ` + kind + ", config: {acks: 1, linger.ms: 5}" + more + "}\n"
 }
 
-// where counts the records sent from a moment on, by the broker that led the
-// partition of each one that was acknowledged, and those that were not.
-func where(c *kfake.Cluster, entries []journal.Entry, from int64) (by map[int32]int, open int) {
-	by = map[int32]int{}
-	late := map[journal.ID]bool{}
+// ackedByBroker considers the records sent at or after from. It counts the acknowledged ones by
+// partition leader, and also returns the number of unacknowledged ones.
+func ackedByBroker(c *kfake.Cluster, entries []journal.Entry, from int64) (byBroker map[int32]int, unacked int) {
+	byBroker = map[int32]int{}
+	late := map[journal.RecordID]bool{}
 	for _, e := range entries {
 		switch {
 		case e.Kind == journal.Sent && e.At >= from:
 			late[e.ID] = true
 		case e.Kind == journal.Acked && late[e.ID]:
-			by[c.LeaderFor("events", e.Partition)]++
+			byBroker[c.LeaderFor("events", e.Partition)]++
 			delete(late, e.ID)
 		}
 	}
-	return by, len(late)
+	return byBroker, len(late)
 }
 
-// stalled is whether the generator itself stood still for so long that the wrapper
-// had to take every broker for silent.
-func stalled(entries []journal.Entry) bool {
-	return slices.ContainsFunc(entries, func(e journal.Entry) bool { return e.Kind == journal.Sent && e.Late > overdue/2 })
+// generatorStalled reports whether the load generator was delayed for so long that the partitioner
+// may have treated every broker as unresponsive.
+func generatorStalled(entries []journal.Entry) bool {
+	return slices.ContainsFunc(entries, func(e journal.Entry) bool {
+		return e.Kind == journal.Sent && e.GeneratorDelay > unavailableAfterNanos/2
+	})
 }
 
-// TestAvoidUnavailableGoesElsewhere makes a broker say nothing, or refuse: after
-// the wrapper has noticed, the others get every record.
-func TestAvoidUnavailableGoesElsewhere(t *testing.T) {
+// TestAvoidUnavailableRoutesAroundFailedBroker makes one broker stop responding, reject requests or
+// close connections. Once the partitioner has detected the failure, all records must go to the
+// other brokers.
+func TestAvoidUnavailableRoutesAroundFailedBroker(t *testing.T) {
 	t.Parallel()
-	for _, trouble := range []string{"silent", "refuses", "gone"} {
-		t.Run(trouble, func(t *testing.T) {
+	for _, failure := range []string{"silent", "refuses", "gone"} {
+		t.Run(failure, func(t *testing.T) {
 			t.Parallel()
 			for range 10 {
-				if goesElsewhere(t, trouble) {
+				if checkRoutesAroundFailure(t, failure) {
 					return
 				}
 			}
@@ -64,18 +67,18 @@ func TestAvoidUnavailableGoesElsewhere(t *testing.T) {
 	}
 }
 
-// goesElsewhere is false if the machine stood still, which says nothing of the
-// wrapper.
-func goesElsewhere(t *testing.T, trouble string) bool {
+// checkRoutesAroundFailure runs one attempt with the given broker failure. It returns false if the
+// host stalled, which makes the attempt inconclusive.
+func checkRoutesAroundFailure(t *testing.T, failure string) bool {
 	t.Helper()
-	var lines mute
-	c := fake(t, kfake.ListenFn(lines.listen))
-	p := newPlan(t, parse(t, avoider("avoid_unavailable", ", client_options: {metadata_min_age: 50 ms}")), c, journal.RoleProducer)
-	r := start(t, p)
-	until(t, p.Journal, "the producer works", atLeast(300, journal.Acked))
-	switch trouble {
+	var hole blackhole
+	c := startFakeCluster(t, kfake.ListenFn(hole.listen))
+	p := newPlan(t, specWithClients(t, producerYAMLWithPartitioner("avoid_unavailable", ", client_options: {metadata_min_age: 50 ms}")), c, journal.RoleProducer)
+	r := startInProcess(t, p)
+	waitForJournal(t, p.Journal, "the producer works", atLeast(300, journal.Acked))
+	switch failure {
 	case "silent":
-		lines.on(1)
+		hole.dropRequestsTo(1)
 	case "refuses":
 		c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Nodes: []int32{1}, Err: kerr.NotEnoughReplicas, Count: -1})
 	case "gone":
@@ -87,121 +90,121 @@ func goesElsewhere(t *testing.T, trouble string) bool {
 			return nil, nil, false
 		})
 	}
-	noticed := now() + 2*overdue
-	new(sleeper).until(p.at(p.Spec.Duration), nil)
-	f := until(t, p.Journal, "all but the records for broker 1 are acknowledged", func(entries []journal.Entry) bool {
-		// Each of the broker's two partitions may be tried once, with 64 KiB at most.
-		_, open := where(c, entries, noticed)
-		return open <= 2*64 || stalled(entries)
+	detectedAt := nowNanos() + 2*unavailableAfterNanos
+	new(preciseSleeper).sleepUntil(p.unixNanosAt(p.Spec.Duration), nil)
+	f := waitForJournal(t, p.Journal, "all but the records for broker 1 are acknowledged", func(entries []journal.Entry) bool {
+		// Each of the broker's two partitions may be tried once, with at most 64 KiB.
+		_, unacked := ackedByBroker(c, entries, detectedAt)
+		return unacked <= 2*64 || generatorStalled(entries)
 	})
 	if err := r.commands.Close(); err != nil {
 		t.Error(err)
 	}
-	if err := <-r.done; !errors.Is(err, errOrphan) {
+	if err := <-r.done; !errors.Is(err, errParentGone) {
 		t.Errorf("the process ended with %v", err)
 	}
-	if stalled(f.Entries) {
+	if generatorStalled(f.Entries) {
 		return false
 	}
-	if by, _ := where(c, f.Entries, noticed); len(by) != 2 || by[1] > 0 {
-		t.Errorf("once it was noticed, the brokers got %v records; want none for broker 1", by)
+	if byBroker, _ := ackedByBroker(c, f.Entries, detectedAt); len(byBroker) != 2 || byBroker[1] > 0 {
+		t.Errorf("once it was noticed, the brokers got %v records; want none for broker 1", byBroker)
 	}
-	if _, everOpen := where(c, f.Entries, 0); everOpen == 0 {
+	if _, totalUnacked := ackedByBroker(c, f.Entries, 0); totalUnacked == 0 {
 		t.Error("nothing waits for broker 1, so there was no trouble")
 	}
 	return true
 }
 
-// A mute keeps the connections of a broker from hearing anything.
-type mute struct {
-	mutex     sync.Mutex
-	listeners int
-	broker    atomic.Int32 // that hears nothing, plus 1
+// A blackhole discards all incoming data on the connections of one fake broker.
+type blackhole struct {
+	mutex          sync.Mutex
+	listenerCount  int
+	targetListener atomic.Int32 // ID of the affected broker plus 1; 0 means none
 }
 
-func (m *mute) on(broker int32) { m.broker.Store(broker + 1) }
+func (m *blackhole) dropRequestsTo(broker int32) { m.targetListener.Store(broker + 1) }
 
-// listen is called for each broker in turn.
-func (m *mute) listen(network, address string) (net.Listener, error) {
+// listen creates a broker's listener. kfake calls it once per broker, in order.
+func (m *blackhole) listen(network, address string) (net.Listener, error) {
 	l, err := new(net.ListenConfig).Listen(context.Background(), network, address)
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	m.listeners++
-	return &muteListener{l, m, int32(m.listeners)}, err
+	m.listenerCount++
+	return &blackholeListener{l, m, int32(m.listenerCount)}, err
 }
 
-type muteListener struct {
+type blackholeListener struct {
 	net.Listener
-	mute   *mute
-	number int32
+	blackhole *blackhole
+	number    int32
 }
 
-func (l *muteListener) Accept() (net.Conn, error) {
+func (l *blackholeListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	return &muteConn{c, l}, err
+	return &blackholeConn{c, l}, err
 }
 
-type muteConn struct {
+type blackholeConn struct {
 	net.Conn
-	listener *muteListener
+	listener *blackholeListener
 }
 
-func (c *muteConn) Read(b []byte) (int, error) {
+func (c *blackholeConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	for err == nil && c.listener.mute.broker.Load() == c.listener.number {
+	for err == nil && c.listener.blackhole.targetListener.Load() == c.listener.number {
 		n, err = c.Conn.Read(b)
 	}
 	return n, err
 }
 
-// TestProbesAreNoRecords sees that connecting writes nothing.
-func TestProbesAreNoRecords(t *testing.T) {
+// TestWarmUpProbeIsNotProduced checks that warming up a producer writes no records.
+func TestWarmUpProbeIsNotProduced(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"default", "avoid_under_replicated"} {
-		c := fake(t)
-		p := newPlan(t, parse(t, avoider(kind, "")), c, journal.RoleProducer)
+		c := startFakeCluster(t)
+		p := newPlan(t, specWithClients(t, producerYAMLWithPartitioner(kind, "")), c, journal.RoleProducer)
 		p.Zero = time.Now().Add(time.Hour)
-		r := start(t, p)
-		until(t, p.Journal, "the producer is ready", atLeast(1, journal.Ready))
-		f := r.leave()
-		if n := len(inLog(t, c)); n > 0 || len(f.Entries) != 4 { // ready, used, leaving, ended
+		r := startInProcess(t, p)
+		waitForJournal(t, p.Journal, "the producer is ready", atLeast(1, journal.Ready))
+		f := r.shutDown()
+		if n := len(readCommittedRecords(t, c)); n > 0 || len(f.Entries) != 4 { // Ready, ResourceUsage, Leaving and Ended
 			t.Errorf("%s: %d records are in the log, and the journal says %+v", kind, n, f.Entries)
 		}
 	}
 }
 
-// backlog offers partitions to a partitioner as kgo does.
-type backlog struct {
+// A fakeBackupIter implements kgo.TopicBackupIter over fixed buffered record counts.
+type fakeBackupIter struct {
 	records []int64
 	next    int
 }
 
-func (b *backlog) Next() (int, int64) {
+func (b *fakeBackupIter) Next() (int, int64) {
 	b.next--
 	return b.next, b.records[b.next]
 }
 
-func (b *backlog) Rem() int { return b.next }
+func (b *fakeBackupIter) Rem() int { return b.next }
 
-// A lab is a partitioner over three partitions of a fake cluster, led by the
-// brokers 0, 1 and 2 in turn.
-type lab struct {
-	*avoidingTopic
+// A partitionerFixture is a health-aware partitioner over three partitions of a fake cluster, led
+// by brokers 0, 1 and 2.
+type partitionerFixture struct {
+	*healthAwareTopicPartitioner
 	leaders []int32
 }
 
-func newLab(t *testing.T, kind string) *lab {
+func newPartitionerFixture(t *testing.T, kind string) *partitionerFixture {
 	t.Helper()
-	c := fake(t)
-	spec := parse(t, avoider(kind, ""))
+	c := startFakeCluster(t)
+	spec := specWithClients(t, producerYAMLWithPartitioner(kind, ""))
 	p := newPlan(t, spec, c, journal.RoleProducer)
 	r := &runner{plan: p}
-	in := &instance{runner: r, spec: &spec.Producers[0], probe: &kgo.Record{Topic: "events"}}
-	s, err := in.settings()
+	in := &producerInstance{runner: r, spec: &spec.Producers[0], probe: &kgo.Record{Topic: "events"}}
+	s, err := in.buildOptions()
 	if err != nil {
 		t.Fatal(err)
 	}
-	var l *lab
+	var l *partitionerFixture
 	s.options = append(s.options, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if in.client, err = kgo.NewClient(s.options...); err != nil {
 		t.Fatal(err)
@@ -210,79 +213,80 @@ func newLab(t *testing.T, kind string) *lab {
 	if err := in.client.ProduceSync(t.Context(), &kgo.Record{Topic: "events", Value: []byte("x")}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	w := newWatch("events", 3, &spec.Producers[0].Config)
+	w := newHealthTracker("events", 3, &spec.Producers[0].Config)
 	w.OnNewClient(in.client)
-	l = &lab{avoidingTopic: (&avoiding{watch: w, underReplicated: kind == "avoid_under_replicated", batchSize: 1000}).ForTopic("events").(*avoidingTopic)}
+	l = &partitionerFixture{healthAwareTopicPartitioner: (&healthAwarePartitioner{health: w, avoidUnderReplicated: kind == "avoid_under_replicated", batchSize: 1000}).ForTopic("events").(*healthAwareTopicPartitioner)}
 	for k := range 3 {
 		l.leaders = append(l.leaders, c.LeaderFor("events", int32(k)))
 	}
 	return l
 }
 
-// share is how many of 3,000 choices fall on each partition; the sticky bytes are
-// used up each time.
-func (l *lab) share(buffered ...int64) [3]int {
+// countChoices counts how many of 3,000 picks go to each partition. It exhausts the sticky bytes
+// before each pick.
+func (l *partitionerFixture) countChoices(buffered ...int64) [3]int {
 	var got [3]int
 	for range 3000 {
-		l.produced = stickyBytes
+		l.stickyBytesSent = stickyBytes
 		got[l.pick(buffered...)]++
 	}
 	return got
 }
 
-func (l *lab) pick(buffered ...int64) int {
-	return l.PartitionByBackup(&kgo.Record{Value: make([]byte, 100)}, 3, &backlog{records: buffered, next: 3})
+func (l *partitionerFixture) pick(buffered ...int64) int {
+	return l.PartitionByBackup(&kgo.Record{Value: make([]byte, 100)}, 3, &fakeBackupIter{records: buffered, next: 3})
 }
 
-// near allows four standard deviations of a binomial count.
-func near(got int, share float64) bool {
+// isNearShare reports whether got is within four standard deviations of the binomial count expected
+// for share of 3,000 picks.
+func isNearShare(got int, share float64) bool {
 	return math.Abs(float64(got)-3000*share) <= 4*math.Sqrt(3000*share*(1-share))+1e-9
 }
 
-func TestRanksAreTheModels(t *testing.T) {
+func TestPartitionRankingMatchesModel(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, "avoid_under_replicated")
-	if got := l.share(0, 1, 3); !near(got[0], 4.0/7) || !near(got[1], 2.0/7) || !near(got[2], 1.0/7) {
+	l := newPartitionerFixture(t, "avoid_under_replicated")
+	if got := l.countChoices(0, 1, 3); !isNearShare(got[0], 4.0/7) || !isNearShare(got[1], 2.0/7) || !isNearShare(got[2], 1.0/7) {
 		t.Errorf("with 0, 1 and 3 records buffered the choices are %v, want weights of 1/(records+1)", got)
 	}
-	q := l.watch.partitions
-	q[0].bytes = 1001 // a whole batch
-	if got := l.share(0, 0, 0); got[0] > 0 || !near(got[1], 0.5) {
+	q := l.health.partitions
+	q[0].pendingBytes = 1001 // more than a full batch
+	if got := l.countChoices(0, 0, 0); got[0] > 0 || !isNearShare(got[1], 0.5) {
 		t.Errorf("%v choices, want none for a partition where a batch waits", got)
 	}
 	q[1].inSync = false
-	if got := l.share(0, 0, 0); got[2] != 3000 {
+	if got := l.countChoices(0, 0, 0); got[2] != 3000 {
 		t.Errorf("%v choices, want all for the partition in sync without a queue", got)
 	}
-	q[2].waiting, q[2].since = 1, now()-2*l.watch.idle // it is being retried
-	if got := l.share(0, 0, 0); got[0] != 3000 {
+	q[2].pendingRecords, q[2].lastProgressAt = 1, nowNanos()-2*l.health.maxStallNanos // the partition looks as if it is being retried
+	if got := l.countChoices(0, 0, 0); got[0] != 3000 {
 		t.Errorf("%v choices, want all for the partition in sync", got)
 	}
-	l.watch.broker(l.leaders[0]).lost = true
-	if got := l.share(0, 0, 0); got[1] != 3000 {
+	l.health.brokerFor(l.leaders[0]).disconnected = true
+	if got := l.countChoices(0, 0, 0); got[1] != 3000 {
 		t.Errorf("%v choices, want all for the available partition", got)
 	}
-	l.watch.broker(l.leaders[1]).sent = []int64{now() - 2*overdue}
-	if got := l.share(0, 0, 0); !near(got[0], 1.0/3) || !near(got[1], 1.0/3) {
+	l.health.brokerFor(l.leaders[1]).inFlightSentAt = []int64{nowNanos() - 2*unavailableAfterNanos}
+	if got := l.countChoices(0, 0, 0); !isNearShare(got[0], 1.0/3) || !isNearShare(got[1], 1.0/3) {
 		t.Errorf("%v choices, want all alike where none is available", got)
 	}
-	l.watch.topic = "no such topic"
-	q[0].bytes, q[1].inSync = 0, true
-	if got := l.share(0, 0, 0); !near(got[0], 1.0/3) || !near(got[1], 1.0/3) {
+	l.health.topic = "no such topic"
+	q[0].pendingBytes, q[1].inSync = 0, true
+	if got := l.countChoices(0, 0, 0); !isNearShare(got[0], 1.0/3) || !isNearShare(got[1], 1.0/3) {
 		t.Errorf("%v choices, want all alike where none has a leader", got)
 	}
 }
 
-func TestStickyPartitionIsLeftForABetterOne(t *testing.T) {
+func TestStickyPartitionSwitchesToHealthierOne(t *testing.T) {
 	t.Parallel()
-	l := newLab(t, "avoid_unavailable")
+	l := newPartitionerFixture(t, "avoid_unavailable")
 	first := l.pick(0, 0, 0)
 	for range 100 {
 		if got := l.pick(9, 9, 9); got != first {
 			t.Fatalf("partition %d after %d before 64 KiB were written", got, first)
 		}
 	}
-	l.watch.broker(l.leaders[first]).lost = true
+	l.health.brokerFor(l.leaders[first]).disconnected = true
 	if got := l.pick(0, 0, 0); got == first {
 		t.Error("the partition of a lost broker was kept")
 	}

@@ -1,12 +1,12 @@
-// Package load is the clients of a measured run: producers that bring the
-// scenario's records into being at their intended times, and group members that
-// work them off, on franz-go (kgo). Each process writes down what it does in a
-// journal. Java clients are told here what to do, and do it in harness/javaclient.
-// Instances of services, and who makes requests to them, are such processes too.
+// Package load implements the client processes of a measured run: producers that generate the
+// scenario's records on schedule, and consumers that process them, both using franz-go (kgo).
+// Service instances and request generators are client processes too. Each process records its
+// activity in a journal. For Java clients this package only writes the plan, which
+// harness/javaclient executes.
 //
-// Load is open loop. A record exists at its intended time, whatever the client
-// does: where the client's buffer is full it waits outside, and where the
-// generator itself is late the journal says by how much.
+// The load is open loop. A record is due at its scheduled time regardless of the client's state. If
+// the client's buffer is full the record waits outside it, and if the generator itself is late the
+// journal records the delay.
 package load
 
 import (
@@ -23,26 +23,27 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Plan is what one client process is to do.
+// A Plan is the configuration of one client process.
 type Plan struct {
 	Spec    *scenario.Spec
-	Role    string // one of journal's
-	Index   int    // in Spec.Producers, Groups, Services or Requests
-	Member  int    // of a group, or instance of a service, 1..
-	Life    int    // 0 first, one more at each restart
+	Role    string // one of the journal.Role constants
+	Index   int    // index into Spec.Producers, Groups, Services or Requests
+	Member  int    // 1-based group member or service instance
+	Life    int    // incarnation: starts at 0 and increases with each restart
 	Seeds   []string
-	Zero    time.Time // the scenario's time 0
-	Seed    uint64    // of the streams of random numbers, named as in the simulator
-	Journal string    // path; it must not exist
-	GroupID string    // "" = the group's name
+	Zero    time.Time // wall-clock time at which the scenario starts
+	Seed    uint64    // seed of the random streams, which are named as in the simulator
+	Journal string    // path of the journal file, which must not exist
+	GroupID string    // "" means the group's name in the scenario
 
-	Sockets   string          // the folder in which services listen
-	Trouble   service.Trouble // that an instance of a service begins with
-	Published uint64          // records that it has written in earlier lives
+	Sockets   string              // directory of the services' Unix sockets
+	Trouble   service.Degradation // faults that a service instance starts with
+	Published uint64              // records that a service instance produced in earlier incarnations
 }
 
-// check finds what no process could do.
-func (p *Plan) check() error {
+// validate returns an error if the plan lacks a scenario or brokers, or refers to a client that the
+// scenario does not have.
+func (p *Plan) validate() error {
 	switch {
 	case p.Spec == nil:
 		return errors.New("load: a plan without a scenario")
@@ -57,7 +58,7 @@ func (p *Plan) check() error {
 	return fmt.Errorf("load: the scenario has no %s %d with a member %d", p.Role, p.Index, p.Member)
 }
 
-// Client is whose library the process is on.
+// Client returns the Kafka client library that the process uses.
 func (p *Plan) Client() scenario.Client {
 	switch p.Role {
 	case journal.RoleConsumer:
@@ -68,7 +69,7 @@ func (p *Plan) Client() scenario.Client {
 	return scenario.FranzGo
 }
 
-// groupID is what a member's group is called on the cluster.
+// groupID returns the group.id that a consumer uses on the cluster.
 func (p *Plan) groupID() string {
 	if p.GroupID != "" {
 		return p.GroupID
@@ -76,36 +77,36 @@ func (p *Plan) groupID() string {
 	return p.Spec.Groups[p.Index].Name
 }
 
-// entity names the streams of a producer's instance or of a member, as in the
-// simulator.
-func (p *Plan) entity(instance int) string {
+// entityName returns the name of the random streams of a producer instance or consumer. It matches
+// the name that the simulator uses.
+func (p *Plan) entityName(instance int) string {
 	if p.Role == journal.RoleConsumer {
 		return "member/" + p.Spec.Groups[p.Index].Name + "/" + strconv.Itoa(p.Member)
 	}
 	if p.Role == journal.RoleService {
-		return producerEntity(p.Spec, *p.Spec.Services[p.Index].Publishes, instance)
+		return producerEntityName(p.Spec, *p.Spec.Services[p.Index].Publishes, instance)
 	}
-	return producerEntity(p.Spec, p.Index, instance)
+	return producerEntityName(p.Spec, p.Index, instance)
 }
 
-func producerEntity(spec *scenario.Spec, producer, instance int) string {
+func producerEntityName(spec *scenario.Spec, producer, instance int) string {
 	return "producer/" + spec.Producers[producer].Name + "/" + strconv.Itoa(instance)
 }
 
-// at is the wall clock's Unix time at an instant of the scenario.
-func (p *Plan) at(d time.Duration) int64 { return p.Zero.UnixNano() + int64(d) }
+// unixNanosAt converts a time since the start of the scenario to wall-clock Unix nanoseconds.
+func (p *Plan) unixNanosAt(d time.Duration) int64 { return p.Zero.UnixNano() + int64(d) }
 
-// header is that of the process's journal.
-func (p *Plan) header(notes map[string]string) journal.Header {
-	return journal.Header{Role: p.Role, Index: p.Index, Member: p.Member, Life: p.Life, PID: os.Getpid(), Notes: notes}
+// journalHeader returns the header for the process's journal.
+func (p *Plan) journalHeader(notes map[string]string) journal.Header {
+	return journal.Header{Role: p.Role, Index: p.Index, Member: p.Member, Incarnation: p.Life, PID: os.Getpid(), Notes: notes}
 }
 
-// write stores the plan in a file, as the process's library wants it.
-func (p *Plan) write(path string) error {
+// writeFile stores the plan as JSON, in the format that the process's client library expects.
+func (p *Plan) writeFile(path string) error {
 	var plan any = p
 	var err error
 	if p.Client() == scenario.Java {
-		if plan, err = p.java(); err != nil {
+		if plan, err = p.newJavaPlan(); err != nil {
 			return err
 		}
 	}
@@ -119,7 +120,7 @@ func (p *Plan) write(path string) error {
 	return nil
 }
 
-// readPlan reads it back.
+// readPlan reads and validates a plan file.
 func readPlan(path string) (Plan, error) {
 	var p Plan
 	text, err := os.ReadFile(path)
@@ -131,5 +132,5 @@ func readPlan(path string) (Plan, error) {
 	if err := d.Decode(&p); err != nil {
 		return p, fmt.Errorf("load: plan %s: %w", path, err)
 	}
-	return p, p.check()
+	return p, p.validate()
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestPlansSurviveTheirFile writes and reads a plan of every shipped scenario
-// that has a franz-go client.
-func TestPlansSurviveTheirFile(t *testing.T) {
+// TestPlanFileRoundTrip writes and reads back a plan for every franz-go producer in the shipped
+// scenarios.
+func TestPlanFileRoundTrip(t *testing.T) {
 	t.Parallel()
 	files := 0
 	for _, e := range scenarios.Embedded() {
@@ -34,7 +34,7 @@ func TestPlansSurviveTheirFile(t *testing.T) {
 				Spec: spec, Role: journal.RoleProducer, Index: i, Life: 2, Seeds: []string{"127.0.0.1:1"},
 				Zero: time.Unix(1_700_000_000, 123_456_789), Seed: 1 << 63, Journal: "j",
 			}
-			if err := want.write(path); err != nil {
+			if err := want.writeFile(path); err != nil {
 				t.Fatal(err)
 			}
 			got, err := readPlan(path)
@@ -42,7 +42,7 @@ func TestPlansSurviveTheirFile(t *testing.T) {
 				t.Fatal(err)
 			}
 			before, after := mustJSON(t, want), mustJSON(t, got)
-			if diff := cmp.Diff(before, after); diff != "" || got.at(5) != want.at(5) {
+			if diff := cmp.Diff(before, after); diff != "" || got.unixNanosAt(5) != want.unixNanosAt(5) {
 				t.Errorf("%s: %s", name, diff)
 			}
 		}

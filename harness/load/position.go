@@ -8,143 +8,144 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A place is a partition by its topic's name.
-type place struct {
+// A topicPartition identifies a partition by topic name and number.
+type topicPartition struct {
 	topic     string
 	partition int32
 }
 
-// A position is how far a member is with a partition that it owns. Offsets are
-// those of the next record; -1 where there is none.
+// A position is a consumer's progress in one assigned partition. Each offset is that of the next
+// record, or -1 if there is none yet.
 type position struct {
-	of        place
-	handed    kgo.EpochOffset // to the application
-	processed kgo.EpochOffset // moves at the end of a poll
-	committed int64
-	fetched   bool // some of its records have reached the client
+	key        topicPartition
+	polled     kgo.EpochOffset // end of the records returned to the application
+	processed  kgo.EpochOffset // advances when a whole poll has been processed
+	committed  int64
+	hasFetched bool // the client has received records since the assignment
 }
 
-// positions are those of the partitions that a member owns. What the application
-// still has of a partition that was taken away moves none.
-type positions struct {
+// A positionTracker holds the positions of a consumer's assigned partitions. Records of a revoked
+// partition that the application is still processing do not affect any tracked position.
+type positionTracker struct {
 	mutex *sync.Mutex
-	owned map[place]*position
+	owned map[topicPartition]*position
 }
 
-func newPositions() positions {
-	return positions{mutex: &sync.Mutex{}, owned: map[place]*position{}}
+func newPositionTracker() positionTracker {
+	return positionTracker{mutex: &sync.Mutex{}, owned: map[topicPartition]*position{}}
 }
 
-// assign begins partitions anew.
-func (p *positions) assign(partitions map[string][]int32) {
+// assign starts tracking partitions with fresh positions.
+func (p *positionTracker) assign(partitions map[string][]int32) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	none := kgo.EpochOffset{Epoch: -1, Offset: -1}
 	eachPartition(partitions, func(topic string, partition int32) {
-		p.owned[place{topic, partition}] = &position{of: place{topic, partition}, handed: none, processed: none, committed: -1}
+		p.owned[topicPartition{topic, partition}] = &position{key: topicPartition{topic, partition}, polled: none, processed: none, committed: -1}
 	})
 }
 
-// first reports whether what was fetched of a partition is the first of it.
-func (p *positions) first(topic string, partition int32) bool {
+// markFirstFetch records a fetch and reports whether it is the first since the partition was
+// assigned.
+func (p *positionTracker) markFirstFetch(topic string, partition int32) bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	at := p.owned[place{topic, partition}]
-	if at == nil || at.fetched {
+	pos := p.owned[topicPartition{topic, partition}]
+	if pos == nil || pos.hasFetched {
 		return false
 	}
-	at.fetched = true
+	pos.hasFetched = true
 	return true
 }
 
-// drop forgets partitions.
-func (p *positions) drop(partitions map[string][]int32) {
+// unassign stops tracking partitions.
+func (p *positionTracker) unassign(partitions map[string][]int32) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	eachPartition(partitions, func(topic string, partition int32) { delete(p.owned, place{topic, partition}) })
+	eachPartition(partitions, func(topic string, partition int32) { delete(p.owned, topicPartition{topic, partition}) })
 }
 
-// taken moves the handed positions behind what was polled, and returns those that
-// moved.
-func (p *positions) taken(fetches kgo.Fetches) []*position {
+// markPolled advances the polled offsets past the fetched records and returns the positions that
+// advanced.
+func (p *positionTracker) markPolled(fetches kgo.Fetches) []*position {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	var moved []*position
+	var advanced []*position
 	fetches.EachPartition(func(f kgo.FetchTopicPartition) {
-		at := p.owned[place{f.Topic, f.Partition}]
-		if at == nil || len(f.Records) == 0 {
+		pos := p.owned[topicPartition{f.Topic, f.Partition}]
+		if pos == nil || len(f.Records) == 0 {
 			return
 		}
 		last := f.Records[len(f.Records)-1]
-		at.handed = kgo.EpochOffset{Epoch: last.LeaderEpoch, Offset: last.Offset + 1}
-		moved = append(moved, at)
+		pos.polled = kgo.EpochOffset{Epoch: last.LeaderEpoch, Offset: last.Offset + 1}
+		advanced = append(advanced, pos)
 	})
-	return moved
+	return advanced
 }
 
-// done says that all that was handed out of these is processed.
-func (p *positions) done(moved []*position) {
+// markProcessed records that all polled records of the given positions have been processed.
+func (p *positionTracker) markProcessed(advanced []*position) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	for _, at := range moved {
-		at.processed = at.handed
+	for _, pos := range advanced {
+		pos.processed = pos.polled
 	}
 }
 
-// uncommitted are the positions that a commit should have: the processed ones, or
-// with early those handed out.
-func (p *positions) uncommitted(early bool) map[string]map[int32]kgo.EpochOffset {
+// uncommitted returns the offsets that the next commit should contain: the processed offsets, or
+// the polled offsets if includeUnprocessed is set.
+func (p *positionTracker) uncommitted(includeUnprocessed bool) map[string]map[int32]kgo.EpochOffset {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	all := map[string]map[int32]kgo.EpochOffset{}
-	for at, o := range p.owned {
+	for tp, o := range p.owned {
 		to := o.processed
-		if early {
-			to = o.handed
+		if includeUnprocessed {
+			to = o.polled
 		}
 		if to.Offset < 0 || to.Offset == o.committed {
 			continue
 		}
-		if all[at.topic] == nil {
-			all[at.topic] = map[int32]kgo.EpochOffset{}
+		if all[tp.topic] == nil {
+			all[tp.topic] = map[int32]kgo.EpochOffset{}
 		}
-		all[at.topic][at.partition] = to
+		all[tp.topic][tp.partition] = to
 	}
 	return all
 }
 
-// confirm notes a position that the group has taken.
-func (p *positions) confirm(topic string, partition int32, offset int64) {
+// markCommitted records a successful offset commit.
+func (p *positionTracker) markCommitted(topic string, partition int32, offset int64) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if at := p.owned[place{topic, partition}]; at != nil {
-		at.committed = offset
+	if pos := p.owned[topicPartition{topic, partition}]; pos != nil {
+		pos.committed = offset
 	}
 }
 
-// unconfirmed are those of some positions behind which the group has not committed all that was handed out, and whether the
-// member still owns one of them.
-func (p *positions) unconfirmed(moved []*position) (open map[place]bool, owned bool) {
+// pendingCommits reports for each given position whether it has polled records that are not
+// committed yet. owned is true if any such partition is still assigned to the consumer.
+func (p *positionTracker) pendingCommits(advanced []*position) (pending map[topicPartition]bool, owned bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	open = map[place]bool{}
-	for _, at := range moved {
-		open[at.of] = at.committed < at.handed.Offset
-		owned = owned || open[at.of] && p.owned[at.of] == at
+	pending = map[topicPartition]bool{}
+	for _, pos := range advanced {
+		pending[pos.key] = pos.committed < pos.polled.Offset
+		owned = owned || pending[pos.key] && p.owned[pos.key] == pos
 	}
-	return open, owned
+	return pending, owned
 }
 
-// back forgets what was processed since the last commit: it is handed out again.
-func (p *positions) back() {
+// rewind discards all progress since the last commit, because those records will be polled again.
+func (p *positionTracker) rewind() {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	for _, at := range p.owned {
-		at.handed.Offset, at.processed.Offset = -1, -1
+	for _, pos := range p.owned {
+		pos.polled.Offset, pos.processed.Offset = -1, -1
 	}
 }
 
-// eachPartition visits partitions in a fixed order.
+// eachPartition calls visit for each partition, sorted by topic and partition number.
 func eachPartition(partitions map[string][]int32, visit func(topic string, partition int32)) {
 	for _, topic := range slices.Sorted(maps.Keys(partitions)) {
 		for _, partition := range slices.Sorted(slices.Values(partitions[topic])) {

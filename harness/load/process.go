@@ -18,48 +18,48 @@ import (
 	"github.com/kafkasim/kafkasim/harness/service"
 )
 
-// keptWords is how much of what a client process writes to stderr is kept.
-const keptWords = 4 << 10 // bytes
+// stderrTailBytes is how much of the end of a client process's stderr is kept.
+const stderrTailBytes = 4 << 10
 
-// A Child is a started process.
+// A Child is a handle to a started child process.
 type Child interface {
 	Signal(s syscall.Signal) error
-	// Wait waits until it has ended, which it has when its output has.
+	// Wait waits for the process to exit. The process has exited once its output is closed.
 	Wait() error
 }
 
-// A Launch starts a process with a plan's file as its last argument, which is killed when ctx
-// ends. It returns the process's standard input and output; its standard error goes to words.
-type Launch func(ctx context.Context, file string, words io.Writer) (child Child, in io.WriteCloser, out io.Reader, err error)
+// A Launcher starts a process with the path of a plan file as its last argument, and kills it when
+// ctx is done. It returns the process's standard input and output, and copies its standard error to
+// stderr.
+type Launcher func(ctx context.Context, file string, stderr io.Writer) (child Child, in io.WriteCloser, out io.Reader, err error)
 
-// A Process is a client process. Its methods may be called from several
-// goroutines at a time.
+// A Process is the parent's handle to a client process. It is safe for concurrent use.
 type Process struct {
-	name  string
-	child Child
-	words *tail
-	ready chan struct{} // closed when it can work
-	ended chan struct{} // closed when it has ended
-	err   error         // why it ended; set before ended is closed
+	name   string
+	child  Child
+	stderr *tailBuffer
+	ready  chan struct{} // closed when the process reports that it is ready
+	exited chan struct{} // closed when the process has exited
+	err    error         // exit error; set before exited is closed
 
 	joined atomic.Bool
 
-	mutex    sync.Mutex // guards what follows
+	mutex    sync.Mutex // guards commands and killed
 	commands io.WriteCloser
 	killed   bool
 }
 
-// Command starts processes of this machine, as {"kafkasim", "client-process"} does. They die
-// when this one does.
-func Command(line []string) Launch {
-	return func(ctx context.Context, file string, words io.Writer) (Child, io.WriteCloser, io.Reader, error) {
-		if len(line) == 0 {
+// CommandLauncher returns a Launcher that runs a local command, such as {"kafkasim",
+// "client-process"}. The child exits when the parent does.
+func CommandLauncher(argv []string) Launcher {
+	return func(ctx context.Context, file string, stderr io.Writer) (Child, io.WriteCloser, io.Reader, error) {
+		if len(argv) == 0 {
 			return nil, nil, nil, errors.New("no command to start client processes with")
 		}
-		c := exec.CommandContext(ctx, line[0], append(line[1:len(line):len(line)], file)...)
-		// A group of its own: an interrupt at the terminal is for the parent alone.
+		c := exec.CommandContext(ctx, argv[0], append(argv[1:len(argv):len(argv)], file)...)
+		// Use a separate process group, so that a terminal interrupt reaches only the parent.
 		c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-		c.Stderr = words
+		c.Stderr = stderr
 		out, err := c.StdoutPipe()
 		if err != nil {
 			return nil, nil, nil, err
@@ -68,67 +68,68 @@ func Command(line []string) Launch {
 		if err != nil {
 			return nil, nil, nil, err
 		}
-		return command{c}, in, out, c.Start()
+		return localChild{c}, in, out, c.Start()
 	}
 }
 
-// A command is a process of this machine.
-type command struct{ *exec.Cmd }
+// A localChild is a Child that runs on the local host.
+type localChild struct{ *exec.Cmd }
 
-// Signal is Child's.
-func (c command) Signal(s syscall.Signal) error { return c.Process.Signal(s) }
+// Signal implements Child.
+func (c localChild) Signal(s syscall.Signal) error { return c.Process.Signal(s) }
 
-// Start begins a client process.
-func Start(ctx context.Context, launch Launch, p Plan) (*Process, error) {
-	if err := p.check(); err != nil {
+// Start launches a client process for a plan.
+func Start(ctx context.Context, launch Launcher, p Plan) (*Process, error) {
+	if err := p.validate(); err != nil {
 		return nil, err
 	}
 	file := p.Journal + ".plan"
-	if err := p.write(file); err != nil {
+	if err := p.writeFile(file); err != nil {
 		return nil, err
 	}
 	proc := &Process{
-		name: fmt.Sprintf("%s %d.%d", p.Role, p.Index, p.Member), words: &tail{},
-		ready: make(chan struct{}), ended: make(chan struct{}),
+		name: fmt.Sprintf("%s %d.%d", p.Role, p.Index, p.Member), stderr: &tailBuffer{},
+		ready: make(chan struct{}), exited: make(chan struct{}),
 	}
 	var out io.Reader
 	var err error
-	proc.child, proc.commands, out, err = launch(ctx, file, proc.words)
+	proc.child, proc.commands, out, err = launch(ctx, file, proc.stderr)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("load: start %s: %w", proc.name, err), os.Remove(file))
 	}
-	go proc.attend(out, file)
+	go proc.monitor(out, file)
 	return proc, nil
 }
 
-// attend follows the child to its end.
-func (p *Process) attend(out io.Reader, file string) {
+// monitor reads the child's status lines until it exits, then records its exit error and removes
+// the plan file.
+func (p *Process) monitor(out io.Reader, file string) {
 	lines, ready := bufio.NewScanner(out), sync.OnceFunc(func() { close(p.ready) })
 	for lines.Scan() {
 		switch lines.Text() {
-		case readyWord:
+		case statusReady:
 			ready()
-		case joinedWord:
+		case statusJoined:
 			p.joined.Store(true)
 		}
 	}
-	_, _ = io.Copy(io.Discard, out) // until the child has ended
+	_, _ = io.Copy(io.Discard, out) // drain the output until the child exits
 	err := p.child.Wait()
-	_ = os.Remove(file) // it may be gone with its folder
+	_ = os.Remove(file) // the directory may already have been removed
 	p.mutex.Lock()
 	if p.killed {
 		err = nil
 	}
-	_ = p.commands.Close() // closed by Wait as a rule
+	_ = p.commands.Close() // usually already closed by Wait
 	p.mutex.Unlock()
 	if err != nil {
-		p.err = fmt.Errorf("load: %s ended: %w%s", p.name, err, p.words.quote())
+		p.err = fmt.Errorf("load: %s ended: %w%s", p.name, err, p.stderr.errorSuffix())
 	}
-	close(p.ended)
+	close(p.exited)
 }
 
-// Ready waits until the clients are connected.
-func (p *Process) Ready(ctx context.Context) error {
+// WaitReady waits until the process's clients are connected.
+func (p *Process) WaitReady(ctx context.Context) error {
 	select {
 	case <-p.ready:
 		return nil
@@ -137,56 +138,56 @@ func (p *Process) Ready(ctx context.Context) error {
 	select {
 	case <-p.ready:
 		return nil
-	case <-p.ended:
+	case <-p.exited:
 		if p.err != nil {
 			return p.err
 		}
-		return fmt.Errorf("load: %s ended before it was ready%s", p.name, p.words.quote())
+		return fmt.Errorf("load: %s ended before it was ready%s", p.name, p.stderr.errorSuffix())
 	case <-ctx.Done():
-		return fmt.Errorf("load: %s is not ready: %w%s", p.name, ctx.Err(), p.words.quote())
+		return fmt.Errorf("load: %s is not ready: %w%s", p.name, ctx.Err(), p.stderr.errorSuffix())
 	}
 }
 
-// Wait waits until the process has ended, and says why if it was neither killed
-// by Kill nor left in good order.
+// Wait waits for the process to exit. It returns an error unless the process shut down gracefully
+// or was stopped by Kill.
 func (p *Process) Wait(ctx context.Context) error {
 	select {
-	case <-p.ended:
+	case <-p.exited:
 		return p.err
 	default:
 	}
 	select {
-	case <-p.ended:
+	case <-p.exited:
 		return p.err
 	case <-ctx.Done():
 		return fmt.Errorf("load: %s has not ended: %w", p.name, ctx.Err())
 	}
 }
 
-// Works says whether the process is ready and has not ended.
-func (p *Process) Works() bool {
+// IsReady reports whether the process has become ready and is still running.
+func (p *Process) IsReady() bool {
 	select {
 	case <-p.ready:
-		return !p.Ended()
+		return !p.HasExited()
 	default:
 		return false
 	}
 }
 
-// Joined says whether a member has had an assignment, be it an empty one.
-func (p *Process) Joined() bool { return p.joined.Load() }
+// HasJoined reports whether a consumer has received an assignment, even an empty one.
+func (p *Process) HasJoined() bool { return p.joined.Load() }
 
-// Ended says whether the process has ended.
-func (p *Process) Ended() bool {
+// HasExited reports whether the process has exited.
+func (p *Process) HasExited() bool {
 	select {
-	case <-p.ended:
+	case <-p.exited:
 		return true
 	default:
 		return false
 	}
 }
 
-// Kill ends the process at once (SIGKILL), frozen or not, and says when.
+// Kill sends SIGKILL, which also ends a paused process, and returns the time of the signal.
 func (p *Process) Kill() (time.Time, error) {
 	p.mutex.Lock()
 	p.killed = true
@@ -194,39 +195,41 @@ func (p *Process) Kill() (time.Time, error) {
 	return p.signal(syscall.SIGKILL)
 }
 
-// Pause freezes the process (SIGSTOP); its connections stay open.
+// Pause suspends the process with SIGSTOP. Its connections stay open.
 func (p *Process) Pause() (time.Time, error) { return p.signal(syscall.SIGSTOP) }
 
-// Resume lets a frozen process go on (SIGCONT).
+// Resume continues a paused process with SIGCONT.
 func (p *Process) Resume() (time.Time, error) { return p.signal(syscall.SIGCONT) }
 
 func (p *Process) signal(s syscall.Signal) (time.Time, error) {
 	err := p.child.Signal(s)
 	at := time.Now()
 	if err != nil {
-		return at, fmt.Errorf("load: %s: %w%s", p.name, err, p.words.quote())
+		return at, fmt.Errorf("load: %s: %w%s", p.name, err, p.stderr.errorSuffix())
 	}
 	return at, nil
 }
 
-// Leave asks the process to end in good order: a producer takes nothing more and
-// flushes, a member finishes what it has polled, commits and leaves its group. It
-// does not wait.
-func (p *Process) Leave() error { return p.tell(order{Leave: true}) }
+// Leave asks the process to shut down gracefully and returns without waiting. A producer stops
+// generating records and flushes. A consumer finishes its current poll, commits and leaves its
+// group.
+func (p *Process) Leave() error { return p.sendCommand(controlCommand{Leave: true}) }
 
-// Slow makes the processing of every record that is begun from now on take
-// factor times as long as the scenario has it.
-func (p *Process) Slow(factor float64) error {
+// SetSlowdown multiplies the scenario's processing time by factor for every record started from now
+// on.
+func (p *Process) SetSlowdown(factor float64) error {
 	if factor <= 0 {
 		return fmt.Errorf("load: processing cannot take %g times as long", factor)
 	}
-	return p.tell(order{Slow: factor})
+	return p.sendCommand(controlCommand{Slowdown: factor})
 }
 
-// Trouble tells an instance of a service what is wrong with it from now on.
-func (p *Process) Trouble(t service.Trouble) error { return p.tell(order{Trouble: &t}) }
+// SetServiceFault sets the slowdown and error rate of a service instance.
+func (p *Process) SetServiceFault(t service.Degradation) error {
+	return p.sendCommand(controlCommand{ServiceFault: &t})
+}
 
-func (p *Process) tell(o order) error {
+func (p *Process) sendCommand(o controlCommand) error {
 	line, err := json.Marshal(o)
 	if err != nil {
 		return fmt.Errorf("load: command: %w", err)
@@ -234,32 +237,32 @@ func (p *Process) tell(o order) error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if _, err := p.commands.Write(append(line, '\n')); err != nil {
-		return fmt.Errorf("load: %s: %w%s", p.name, err, p.words.quote())
+		return fmt.Errorf("load: %s: %w%s", p.name, err, p.stderr.errorSuffix())
 	}
 	return nil
 }
 
-// A tail keeps the last bytes written to it.
-type tail struct {
+// A tailBuffer is a writer that keeps only the last stderrTailBytes bytes.
+type tailBuffer struct {
 	mutex sync.Mutex
-	kept  []byte
+	data  []byte
 }
 
-func (t *tail) Write(b []byte) (int, error) {
+func (t *tailBuffer) Write(b []byte) (int, error) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	t.kept = append(t.kept, b...)
-	if over := len(t.kept) - keptWords; over > 0 {
-		t.kept = append(t.kept[:0], t.kept[over:]...)
+	t.data = append(t.data, b...)
+	if over := len(t.data) - stderrTailBytes; over > 0 {
+		t.data = append(t.data[:0], t.data[over:]...)
 	}
 	return len(b), nil
 }
 
-// quote is what was kept, for the end of a message.
-func (t *tail) quote() string {
+// errorSuffix formats the buffered output for the end of an error message.
+func (t *tailBuffer) errorSuffix() string {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	if text := strings.TrimSpace(string(t.kept)); text != "" {
+	if text := strings.TrimSpace(string(t.data)); text != "" {
 		return "; it said: " + text
 	}
 	return ""

@@ -12,11 +12,11 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// child starts a client process of its own: this binary, as TestMain says.
-func child(t *testing.T, p Plan) *Process {
+// startChildProcess runs the test binary as a separate client process; see TestMain.
+func startChildProcess(t *testing.T, p Plan) *Process {
 	t.Helper()
-	t.Setenv(childVariable, "yes")
-	proc, err := Start(t.Context(), Command([]string{os.Args[0]}), p)
+	t.Setenv(childEnvVar, "yes")
+	proc, err := Start(t.Context(), CommandLauncher([]string{os.Args[0]}), p)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,45 +24,44 @@ func child(t *testing.T, p Plan) *Process {
 	return proc
 }
 
-func pid(p *Process) int { return p.child.(command).Process.Pid }
+func pidOf(p *Process) int { return p.child.(localChild).Process.Pid }
 
-func within(t *testing.T) context.Context {
+func timeoutContext(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// TestKilledProcessLosesNothingOfItsJournal kills a member and a producer in the
-// middle of their work: what is read is whole and goes on to the last moment, and
-// no record is in the log that was not noted as sent.
-func TestKilledProcessLosesNothingOfItsJournal(t *testing.T) {
-	c := fake(t)
-	spec := parse(t, `producers:
+// TestKilledProcessLeavesCompleteJournal kills a consumer and a producer while they are working.
+// Their journals must have no gaps, and every record in the Kafka log must have a Sent entry.
+func TestKilledProcessLeavesCompleteJournal(t *testing.T) {
+	c := startFakeCluster(t)
+	spec := specWithClients(t, `producers:
   - {name: playback, topic: events, instances: 2, rate: 2000/s, record_size: 100 B, client: franz-go, config: {acks: 1}}
-`+group("config: {auto.commit.interval.ms: 200}", "time: 0.1 ms"))
+`+consumerGroupYAML("config: {auto.commit.interval.ms: 200}", "time: 0.1 ms"))
 	produce := newPlan(t, spec, c, journal.RoleProducer)
 	consume := newPlan(t, spec, c, journal.RoleConsumer)
-	producer, consumer := child(t, produce), child(t, consume)
+	producer, consumer := startChildProcess(t, produce), startChildProcess(t, consume)
 	for _, p := range []*Process{producer, consumer} {
-		if err := p.Ready(within(t)); err != nil {
+		if err := p.WaitReady(timeoutContext(t)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	until(t, consume.Journal, "the member works", atLeast(500, journal.Processed))
+	waitForJournal(t, consume.Journal, "the member works", atLeast(500, journal.Processed))
 	for _, p := range []*Process{producer, consumer} {
 		if _, err := p.Kill(); err != nil {
 			t.Fatal(err)
 		}
-		if err := p.Wait(within(t)); err != nil {
+		if err := p.Wait(timeoutContext(t)); err != nil {
 			t.Errorf("a process that was killed on purpose: %v", err)
 		}
 		if _, err := p.Pause(); err == nil {
 			t.Error("a process that has ended was frozen")
 		}
 	}
-	sent := map[journal.ID]bool{}
-	for _, e := range read(t, produce.Journal).Entries {
+	sent := map[journal.RecordID]bool{}
+	for _, e := range readJournal(t, produce.Journal).Entries {
 		switch e.Kind { //nolint:exhaustive // the others do not matter here
 		case journal.Sent:
 			sent[e.ID] = true
@@ -70,13 +69,13 @@ func TestKilledProcessLosesNothingOfItsJournal(t *testing.T) {
 			t.Errorf("%+v of a process that was killed", e)
 		}
 	}
-	for id := range inLog(t, c) {
+	for id := range readCommittedRecords(t, c) {
 		if !sent[id] {
 			t.Errorf("%+v is in the log and was not sent", id)
 		}
 	}
 	next := map[int32]int64{}
-	for _, e := range read(t, consume.Journal).Entries {
+	for _, e := range readJournal(t, consume.Journal).Entries {
 		if e.Kind == journal.Processed {
 			if e.Offset != next[e.Partition] {
 				t.Errorf("%+v, want the offset %d", e, next[e.Partition])
@@ -91,98 +90,99 @@ func TestKilledProcessLosesNothingOfItsJournal(t *testing.T) {
 	}
 }
 
-// TestFrozenProcessGoesOn freezes a member, and sees that it does nothing.
-func TestFrozenProcessGoesOn(t *testing.T) {
-	c := fake(t)
-	put(t, c, 600)
-	spec := parse(t, group("config: {max.poll.records: 10}", "time: 10 ms"))
+// TestPausedProcessStopsAndResumes checks that a paused consumer processes nothing and continues
+// after Resume.
+func TestPausedProcessStopsAndResumes(t *testing.T) {
+	c := startFakeCluster(t)
+	produceRecords(t, c, 600)
+	spec := specWithClients(t, consumerGroupYAML("config: {max.poll.records: 10}", "time: 10 ms"))
 	p := newPlan(t, spec, c, journal.RoleConsumer)
-	proc := child(t, p)
-	until(t, p.Journal, "the member works", atLeast(20, journal.Processed))
+	proc := startChildProcess(t, p)
+	waitForJournal(t, p.Journal, "the member works", atLeast(20, journal.Processed))
 	if _, err := proc.Pause(); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(50 * time.Millisecond) // for the signal to arrive
-	before := count(read(t, p.Journal).Entries, journal.Processed)
+	time.Sleep(50 * time.Millisecond) // wait for the signal to be delivered
+	before := countEntries(readJournal(t, p.Journal).Entries, journal.Processed)
 	time.Sleep(300 * time.Millisecond)
-	if after := count(read(t, p.Journal).Entries, journal.Processed); after != before {
+	if after := countEntries(readJournal(t, p.Journal).Entries, journal.Processed); after != before {
 		t.Errorf("%d records were processed by a frozen process", after-before)
 	}
 	if _, err := proc.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	until(t, p.Journal, "the member goes on", atLeast(before+50, journal.Processed))
-	if err := proc.Slow(0.01); err != nil {
+	waitForJournal(t, p.Journal, "the member goes on", atLeast(before+50, journal.Processed))
+	if err := proc.SetSlowdown(0.01); err != nil {
 		t.Fatal(err)
 	}
-	until(t, p.Journal, "all is done", atLeast(600, journal.Processed))
-	if err := proc.Slow(0); err == nil {
+	waitForJournal(t, p.Journal, "all is done", atLeast(600, journal.Processed))
+	if err := proc.SetSlowdown(0); err == nil {
 		t.Error("processing takes no time at all")
 	}
 	if err := proc.Leave(); err != nil {
 		t.Fatal(err)
 	}
-	if err := proc.Wait(within(t)); err != nil {
+	if err := proc.Wait(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	if err := proc.Leave(); err == nil {
 		t.Error("a process that has left was told to leave")
 	}
-	f := read(t, p.Journal)
-	if f.Entries[len(f.Entries)-1].Kind != journal.Ended || f.Header.PID != pid(proc) {
-		t.Errorf("process %d: the journal of %d ends with %+v", pid(proc), f.Header.PID, f.Entries[len(f.Entries)-1])
+	f := readJournal(t, p.Journal)
+	if f.Entries[len(f.Entries)-1].Kind != journal.Ended || f.Header.PID != pidOf(proc) {
+		t.Errorf("process %d: the journal of %d ends with %+v", pidOf(proc), f.Header.PID, f.Entries[len(f.Entries)-1])
 	}
 }
 
-// TestChildrenDieWithTheirParent closes a child's input, as the end of its parent
-// does.
-func TestChildrenDieWithTheirParent(t *testing.T) {
-	c := fake(t)
-	spec := parse(t, group("commit: after_each_poll", "time: 1 ms"))
+// TestChildExitsWhenStdinCloses closes a child's standard input, which is what happens when its
+// parent exits.
+func TestChildExitsWhenStdinCloses(t *testing.T) {
+	c := startFakeCluster(t)
+	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
 	p := newPlan(t, spec, c, journal.RoleConsumer)
-	proc := child(t, p)
-	if err := proc.Ready(within(t)); err != nil {
+	proc := startChildProcess(t, p)
+	if err := proc.WaitReady(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	if err := proc.commands.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := proc.Wait(within(t)); err == nil || !strings.Contains(err.Error(), errOrphan.Error()) {
+	if err := proc.Wait(timeoutContext(t)); err == nil || !strings.Contains(err.Error(), errParentGone.Error()) {
 		t.Errorf("the child ended with %v, want its own words", err)
 	}
-	if err := syscall.Kill(pid(proc), 0); !errors.Is(err, syscall.ESRCH) {
+	if err := syscall.Kill(pidOf(proc), 0); !errors.Is(err, syscall.ESRCH) {
 		t.Errorf("the child is still there: %v", err)
 	}
 }
 
-func TestProcessesEndWithTheirContext(t *testing.T) {
-	c := fake(t)
-	spec := parse(t, group("commit: after_each_poll", "time: 1 ms"))
+func TestProcessEndsWhenContextIsCanceled(t *testing.T) {
+	c := startFakeCluster(t)
+	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
 	p := newPlan(t, spec, c, journal.RoleConsumer)
-	t.Setenv(childVariable, "yes")
+	t.Setenv(childEnvVar, "yes")
 	ctx, cancel := context.WithCancel(t.Context())
-	proc, err := Start(ctx, Command([]string{os.Args[0]}), p)
+	proc, err := Start(ctx, CommandLauncher([]string{os.Args[0]}), p)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := proc.Ready(within(t)); err != nil {
+	if err := proc.WaitReady(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	cancel()
-	if err := proc.Wait(within(t)); err == nil {
+	if err := proc.Wait(timeoutContext(t)); err == nil {
 		t.Error("a process that was ended by its context has left in good order")
 	}
 }
 
-func TestProcessesThatCannotStart(t *testing.T) {
-	c := fake(t)
-	spec := parse(t, group("commit: after_each_poll", "time: 1 ms"))
+func TestProcessStartFailuresAreReported(t *testing.T) {
+	c := startFakeCluster(t)
+	spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms"))
 	p := newPlan(t, spec, c, journal.RoleConsumer)
-	t.Setenv(childVariable, "yes")
-	if _, err := Start(t.Context(), Command(nil), p); err == nil {
+	t.Setenv(childEnvVar, "yes")
+	if _, err := Start(t.Context(), CommandLauncher(nil), p); err == nil {
 		t.Error("a process without a command was started")
 	}
-	if _, err := Start(t.Context(), Command([]string{"/no/such/program"}), p); err == nil {
+	if _, err := Start(t.Context(), CommandLauncher([]string{"/no/such/program"}), p); err == nil {
 		t.Error("a process of no program was started")
 	}
 	if _, err := os.Stat(p.Journal + ".plan"); !errors.Is(err, os.ErrNotExist) {
@@ -191,20 +191,20 @@ func TestProcessesThatCannotStart(t *testing.T) {
 	if err := os.WriteFile(p.Journal, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	proc, err := Start(t.Context(), Command([]string{os.Args[0]}), p)
+	proc, err := Start(t.Context(), CommandLauncher([]string{os.Args[0]}), p)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, err := range []error{proc.Ready(within(t)), proc.Wait(within(t))} {
+	for _, err := range []error{proc.WaitReady(timeoutContext(t)), proc.Wait(timeoutContext(t))} {
 		if err == nil || !strings.Contains(err.Error(), "file exists") {
 			t.Errorf("a process over another one's journal: %v, want its own words", err)
 		}
 	}
-	silent, err := Start(t.Context(), Command([]string{"sh", "-c", "exec sleep 30"}), newPlan(t, spec, c, journal.RoleConsumer))
+	silent, err := Start(t.Context(), CommandLauncher([]string{"sh", "-c", "exec sleep 30"}), newPlan(t, spec, c, journal.RoleConsumer))
 	if err == nil {
 		short, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 		defer cancel()
-		if err := silent.Ready(short); err == nil {
+		if err := silent.WaitReady(short); err == nil {
 			t.Error("a silent process is ready")
 		}
 		if err := silent.Wait(short); err == nil {
@@ -217,12 +217,11 @@ func TestProcessesThatCannotStart(t *testing.T) {
 	}
 }
 
-// TestCommandsThatCannotBeRead ends the process with words.
-func TestCommandsThatCannotBeRead(t *testing.T) {
+func TestMalformedCommandEndsProcessWithError(t *testing.T) {
 	t.Parallel()
-	c := fake(t)
-	r := start(t, newPlan(t, parse(t, group("commit: after_each_poll", "time: 1 ms")), c, journal.RoleConsumer))
-	r.say("stop it")
+	c := startFakeCluster(t)
+	r := startInProcess(t, newPlan(t, specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms")), c, journal.RoleConsumer))
+	r.sendCommand("stop it")
 	if err := <-r.done; err == nil || !strings.Contains(err.Error(), "stop it") {
 		t.Errorf("the process ended with %v", err)
 	}

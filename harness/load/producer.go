@@ -13,87 +13,86 @@ import (
 )
 
 const (
-	// flushLimit is how long a producer that leaves waits for what its client
-	// still has.
-	flushLimit = 5 * time.Second
-	// closeLimit is how long the end of a client may take that nobody waits for.
-	closeLimit = time.Second
-	// prepareBackoff is how long after a failed question to the cluster the next
-	// one is asked.
-	prepareBackoff = 100 * time.Millisecond
-	// grain is the least time that a generator sleeps: records that are due within
-	// it go together, so that a high rate does not wake the process for each.
-	grain = 100 * time.Microsecond
+	// flushTimeout is how long a producer that is shutting down waits for its buffered records.
+	flushTimeout = 5 * time.Second
+	// closeTimeout is how long to wait for a client to close when the shutdown is not graceful.
+	closeTimeout = time.Second
+	// connectBackoff is the delay between attempts to connect to the cluster.
+	connectBackoff = 100 * time.Millisecond
+	// minGeneratorSleep is the shortest time that a load generator sleeps. Records that are due
+	// within it are sent together, so that a high rate does not wake the process for each record.
+	minGeneratorSleep = 100 * time.Microsecond
 )
 
-// An instance is one producer instance: a client and the records that the
-// scenario gives it.
-type instance struct {
+// A producerInstance is one instance of a producer: a Kafka client and the records that the
+// scenario schedules for it.
+type producerInstance struct {
 	*runner
-	spec    *scenario.Producer
-	number  int
-	client  *kgo.Client
-	offers  *source
-	noise   float64 // share of a value that does not compress
-	probe   *kgo.Record
-	skipped uint64 // records that came into being before this life
-	handed  uint64 // records handed to the client
-	blocked blocking
-	open    sync.WaitGroup // records handed over that have no outcome yet
-	ends    int64          // Unix ns at which the open transaction is to be committed; 0: none is open
-	sleeper sleeper        // of its generator
+	spec          *scenario.Producer
+	index         int
+	client        *kgo.Client
+	source        *recordSource
+	noiseFraction float64 // incompressible fraction of each value
+	probe         *kgo.Record
+	skippedCount  uint64 // records that were due before this incarnation started
+	sentCount     uint64 // records passed to the client
+	blocked       blockedTime
+	inFlight      sync.WaitGroup // records sent but not yet acknowledged or failed
+	txnDeadline   int64          // Unix ns at which to commit the open transaction; 0 if none is open
+	sleeper       preciseSleeper // paces the load generator
 }
 
-// produce is a producer process: all instances of a producer.
-func (r *runner) produce(ctx context.Context) error {
-	since := now()
+// runProducer runs a producer process, which hosts all instances of one producer.
+func (r *runner) runProducer(ctx context.Context) error {
+	startedAt := nowNanos()
 	spec := &r.plan.Spec.Producers[r.plan.Index]
-	instances := make([]*instance, spec.Instances)
-	offers := sources(r.plan.Spec, r.plan.Index, r.plan.Seed)
+	instances := make([]*producerInstance, spec.Instances)
+	recordSources := newRecordSources(r.plan.Spec, r.plan.Index, r.plan.Seed)
 	for i := range instances {
-		instances[i] = &instance{
-			runner: r, spec: spec, number: i, offers: offers[i], probe: &kgo.Record{},
-			noise: noiseFor(spec),
+		instances[i] = &producerInstance{
+			runner: r, spec: spec, index: i, source: recordSources[i], probe: &kgo.Record{},
+			noiseFraction: noiseFractionFor(spec),
 		}
-		if err := instances[i].dial(); err != nil {
+		if err := instances[i].createClient(); err != nil {
 			return fmt.Errorf("load: producer %s: %w", spec.Name, err)
 		}
 	}
-	defer closeSoon(instances)
-	go r.prepare(ctx, instances)
+	defer closeAllWithTimeout(instances)
+	go r.warmUpAndSignalReady(ctx, instances)
 
 	var generating sync.WaitGroup
-	quit := r.quit(ctx)
+	quit := r.quitChannel(ctx)
 	for _, in := range instances {
-		generating.Go(func() { in.generate(since, quit) })
+		generating.Go(func() { in.generate(startedAt, quit) })
 	}
 	select {
-	case <-r.leave:
+	case <-r.shutdownRequested:
 	case <-ctx.Done():
 		return nil
 	}
-	r.note(r.meter.cost())
-	r.note(journal.Entry{Kind: journal.Leaving})
-	flush(ctx, instances)
+	r.recordNow(r.meter.usageEntry())
+	r.recordNow(journal.Entry{Kind: journal.Leaving})
+	flushAll(ctx, instances)
 	if spec.Config.Transactional {
-		generating.Wait() // their last transactions end
+		generating.Wait() // let the generators commit their last transactions
 	}
 	for _, in := range instances {
-		in.client.Close() // a call that still blocks returns
+		in.client.Close() // unblocks pending produce calls
 	}
 	generating.Wait()
 	for _, in := range instances {
-		in.open.Wait() // a closed client has failed what it had
-		in.end()
+		in.inFlight.Wait() // closing the client fails its buffered records
+		in.recordEnded()
 	}
 	return nil
 }
 
-// dial makes the instance's client. The first of a process begins the journal, with its settings.
-func (in *instance) dial() error {
-	s, err := in.settings()
+// createClient creates the instance's Kafka client. The first instance of a process also creates
+// the journal, with its settings in the header.
+func (in *producerInstance) createClient() error {
+	s, err := in.buildOptions()
 	if err == nil && in.journal == nil {
-		err = in.runner.begin(s.notes)
+		err = in.runner.createJournal(s.notes)
 	}
 	if err == nil {
 		in.client, err = kgo.NewClient(append(s.options, kgo.WithHooks(&in.meter))...)
@@ -101,27 +100,27 @@ func (in *instance) dial() error {
 	return err
 }
 
-// prepare connects every instance to the cluster, and then says that the process
-// is ready: the load has not begun yet in a first life. Records of a later one do
-// not wait for it; their client holds them meanwhile.
-func (r *runner) prepare(ctx context.Context, instances []*instance) {
+// warmUpAndSignalReady connects every instance to the cluster and then reports the process as
+// ready. In the first incarnation this happens before the load starts. After a restart, records do
+// not wait for it; the client buffers them meanwhile.
+func (r *runner) warmUpAndSignalReady(ctx context.Context, instances []*producerInstance) {
 	for _, in := range instances {
-		for in.connect(ctx) != nil {
+		for in.warmUp(ctx) != nil {
 			select {
-			case <-time.After(prepareBackoff):
+			case <-time.After(connectBackoff):
 			case <-ctx.Done():
 				return
 			}
 		}
 	}
-	r.note(journal.Entry{Kind: journal.Ready})
-	r.tell(readyWord)
+	r.recordNow(journal.Entry{Kind: journal.Ready})
+	r.reportStatus(statusReady)
 }
 
-// connect makes the client learn what a running one knows: its topic, its
-// producer id, and an open connection to each broker.
-func (in *instance) connect(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, flushLimit)
+// warmUp brings the client to the state of a long-running one: it has its topic metadata, a
+// producer ID and an open connection to each broker.
+func (in *producerInstance) warmUp(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 	if err := in.client.Ping(ctx); err != nil {
 		return err
@@ -131,10 +130,10 @@ func (in *instance) connect(ctx context.Context) error {
 			return err
 		}
 	}
-	if in.spec.Config.Transactional { // there is none yet in which it could ask
+	if in.spec.Config.Transactional { // the probe cannot be produced outside a transaction
 		return in.client.EnsureProduceConnectionIsOpen(ctx)
 	}
-	// The partitioner refuses the probe, once the topic is known.
+	// Producing the probe loads the topic metadata; the partitioner then rejects the record.
 	done := make(chan error, 1)
 	in.client.Produce(ctx, in.probe, func(_ *kgo.Record, err error) { done <- err })
 	if err := <-done; ctx.Err() != nil {
@@ -143,51 +142,53 @@ func (in *instance) connect(ctx context.Context) error {
 	return in.client.EnsureProduceConnectionIsOpen(ctx)
 }
 
-// generate hands each record to the client when it comes into being.
-func (in *instance) generate(since int64, quit <-chan struct{}) {
+// generate passes each record to the client at its scheduled time.
+func (in *producerInstance) generate(startedAt int64, quit <-chan struct{}) {
 	defer in.sleeper.close()
-	defer in.commit()
-	for o, more := in.offers.take(); more; o, more = in.offers.take() {
-		due := in.plan.at(o.at)
+	defer in.commitTransaction()
+	for o, more := in.source.next(); more; o, more = in.source.next() {
+		due := in.plan.unixNanosAt(o.at)
 		if in.spec.Arrivals == scenario.AfterAck {
-			in.open.Wait()
-			if due = max(due, now()); due >= in.plan.at(in.plan.Spec.Duration) {
+			in.inFlight.Wait()
+			if due = max(due, nowNanos()); due >= in.plan.unixNanosAt(in.plan.Spec.Duration) {
 				return
 			}
 		}
-		if in.plan.Life > 0 && due < since {
-			in.skipped++
+		if in.plan.Life > 0 && due < startedAt {
+			in.skippedCount++
 			continue
 		}
-		id := journal.ID{Producer: uint16(in.plan.Index), Instance: uint16(in.number), Sequence: o.sequence}
-		value := encodeValue(id, due, valueSize(o.size, len(o.key)), in.noise)
-		if !in.await(due, quit) || in.leaving() || in.journal.Err() != nil {
-			in.rest(o)
+		id := journal.RecordID{Producer: uint16(in.plan.Index), Instance: uint16(in.index), Sequence: o.sequence}
+		value := encodeValueWithNoise(id, due, valueSize(o.size, len(o.key)), in.noiseFraction)
+		if !in.waitUntilDue(due, quit) || in.isShuttingDown() || in.journal.Err() != nil {
+			in.skipOverdueRecords(o)
 			return
 		}
-		in.send(id, due, &kgo.Record{Topic: in.topic(), Key: o.key, Value: value, Partition: -1}, nil)
-		in.handed++
+		in.send(id, due, &kgo.Record{Topic: in.topicName(), Key: o.key, Value: value, Partition: -1}, nil)
+		in.sentCount++
 	}
 }
 
-// await sleeps until a record is due, and ends transactions that are to end before; false: quit was closed.
-func (in *instance) await(due int64, quit <-chan struct{}) bool {
-	for in.ends > 0 && in.ends <= max(due, now()) {
-		if !in.sleeper.until(in.ends, quit) {
+// waitUntilDue sleeps until a record is due, committing any transaction whose deadline comes first.
+// It returns false if quit is closed.
+func (in *producerInstance) waitUntilDue(due int64, quit <-chan struct{}) bool {
+	for in.txnDeadline > 0 && in.txnDeadline <= max(due, nowNanos()) {
+		if !in.sleeper.sleepUntil(in.txnDeadline, quit) {
 			return false
 		}
-		in.commit()
+		in.commitTransaction()
 	}
-	t := now()
-	return due <= t || in.sleeper.until(max(due, t+int64(grain)), quit)
+	t := nowNanos()
+	return due <= t || in.sleeper.sleepUntil(max(due, t+int64(minGeneratorSleep)), quit)
 }
 
-// commit ends the open transaction, if there is one; what is due meanwhile waits.
-func (in *instance) commit() {
-	if in.ends == 0 {
+// commitTransaction commits the open transaction, if any. Records that become due meanwhile are
+// delayed.
+func (in *producerInstance) commitTransaction() {
+	if in.txnDeadline == 0 {
 		return
 	}
-	called := now()
+	called := nowNanos()
 	ctx, cancel := context.WithTimeout(context.Background(), in.spec.Config.TransactionTimeout)
 	defer cancel()
 	err := in.client.Flush(ctx)
@@ -195,50 +196,50 @@ func (in *instance) commit() {
 		err = in.client.EndTransaction(ctx, kgo.TryCommit)
 	}
 	if err != nil {
-		_, _ = fmt.Fprintf(in.words, "a transaction did not end: %v\n", err)
+		_, _ = fmt.Fprintf(in.stderr, "a transaction did not end: %v\n", err)
 	}
-	in.ends = 0
-	in.blocked.add(called, now())
+	in.txnDeadline = 0
+	in.blocked.add(called, nowNanos())
 }
 
-// begin begins a transaction where none is open.
-func (in *instance) begin() {
-	if !in.spec.Config.Transactional || in.ends > 0 {
+// beginTransaction begins a transaction if the producer is transactional and none is open.
+func (in *producerInstance) beginTransaction() {
+	if !in.spec.Config.Transactional || in.txnDeadline > 0 {
 		return
 	}
 	if err := in.client.BeginTransaction(); err != nil {
-		_, _ = fmt.Fprintf(in.words, "a transaction did not begin: %v\n", err)
+		_, _ = fmt.Fprintf(in.stderr, "a transaction did not begin: %v\n", err)
 	}
-	in.ends = now() + int64(in.spec.CommitEvery)
+	in.txnDeadline = nowNanos() + int64(in.spec.CommitEvery)
 }
 
-// send hands a record over; it returns when the client has taken it. Its end is told on outcome, which
-// has room for that or is nil.
-func (in *instance) send(id journal.ID, due int64, record *kgo.Record, outcome chan<- error) {
-	e := journal.Entry{Kind: journal.Sent, ID: id, Topic: uint16(in.spec.Topic), Intended: due}
-	in.begin()
-	full := in.full(record)
-	called := now()
-	e.At, e.Late = called, called-due-in.blocked.since(due)
+// send passes a record to the client and returns once the client has accepted it. The result is
+// delivered on outcome, which must be nil or have buffer space.
+func (in *producerInstance) send(id journal.RecordID, due int64, record *kgo.Record, outcome chan<- error) {
+	e := journal.Entry{Kind: journal.Sent, ID: id, Topic: uint16(in.spec.Topic), ScheduledAt: due}
+	in.beginTransaction()
+	full := in.isBufferFull(record)
+	called := nowNanos()
+	e.At, e.GeneratorDelay = called, called-due-in.blocked.since(due)
 	in.journal.Append(e)
-	in.open.Add(1)
+	in.inFlight.Add(1)
 	in.client.Produce(context.Background(), record, func(record *kgo.Record, err error) {
-		defer in.open.Done()
-		in.settled(id, due, record, err)
+		defer in.inFlight.Done()
+		in.recordSendResult(id, due, record, err)
 		if outcome != nil {
 			outcome <- err
 		}
 	})
 	if full {
-		e.Kind, e.At, e.Late = journal.Admitted, now(), 0
+		e.Kind, e.At, e.GeneratorDelay = journal.Buffered, nowNanos(), 0
 		in.blocked.add(called, e.At)
 		in.journal.Append(e)
 	}
 }
 
-// full reports whether the client's buffer has no room for a record, so that the
-// call will block.
-func (in *instance) full(record *kgo.Record) bool {
+// isBufferFull reports whether the client's buffer has no room for record, in which case the
+// produce call will block.
+func (in *producerInstance) isBufferFull(record *kgo.Record) bool {
 	c := &in.spec.Config
 	if in.client.BufferedProduceRecords() >= c.BufferRecords {
 		return true
@@ -247,54 +248,55 @@ func (in *instance) full(record *kgo.Record) bool {
 		in.client.BufferedProduceBytes()+int64(len(record.Key)+len(record.Value)) > c.BufferMemory
 }
 
-// settled notes what has become of a record.
-func (in *instance) settled(id journal.ID, due int64, record *kgo.Record, err error) {
+// recordSendResult writes an Acked or Failed journal entry for a record.
+func (in *producerInstance) recordSendResult(id journal.RecordID, due int64, record *kgo.Record, err error) {
 	e := journal.Entry{
-		Kind: journal.Acked, At: now(), ID: id, Topic: uint16(in.spec.Topic), Partition: record.Partition,
-		Offset: record.Offset, Intended: due,
+		Kind: journal.Acked, At: nowNanos(), ID: id, Topic: uint16(in.spec.Topic), Partition: record.Partition,
+		Offset: record.Offset, ScheduledAt: due,
 	}
 	switch {
 	case err != nil:
-		e.Kind, e.Code, e.Offset = journal.Failed, codeOf(err), 0
+		e.Kind, e.Code, e.Offset = journal.Failed, journalErrorCode(err), 0
 	case in.spec.Config.Acks == scenario.AcksNone:
 		e.Offset = -1
 	}
 	in.journal.Append(e)
 }
 
-func (in *instance) topic() string { return in.plan.Spec.Topics[in.spec.Topic].Name }
+func (in *producerInstance) topicName() string { return in.plan.Spec.Topics[in.spec.Topic].Name }
 
-// rest counts what the scenario still has from o on and the client was not given.
-func (in *instance) rest(o offer) {
-	for more := true; more; o, more = in.offers.take() {
-		if in.plan.at(o.at) > now() {
-			return // not in being yet, so it never will be
+// skipOverdueRecords advances the source, starting at o, past the records that are already due but
+// will not be sent, so that the Ended journal entry counts them.
+func (in *producerInstance) skipOverdueRecords(o scheduledRecord) {
+	for more := true; more; o, more = in.source.next() {
+		if in.plan.unixNanosAt(o.at) > nowNanos() {
+			return // this record is not due before the shutdown
 		}
 	}
 }
 
-// end writes the instance's last entry.
-func (in *instance) end() {
-	first := in.skipped + in.handed
-	in.note(journal.Entry{
-		Kind: journal.Ended, Topic: uint16(in.spec.Topic), Count: int32(in.offers.next - first),
-		ID: journal.ID{Producer: uint16(in.plan.Index), Instance: uint16(in.number), Sequence: first},
+// recordEnded writes the instance's final journal entry.
+func (in *producerInstance) recordEnded() {
+	first := in.skippedCount + in.sentCount
+	in.recordNow(journal.Entry{
+		Kind: journal.Ended, Topic: uint16(in.spec.Topic), Count: int32(in.source.nextSequence - first),
+		ID: journal.RecordID{Producer: uint16(in.plan.Index), Instance: uint16(in.index), Sequence: first},
 	})
 }
 
-// flush waits for what the clients have, not for longer than flushLimit.
-func flush(ctx context.Context, instances []*instance) {
-	ctx, cancel := context.WithTimeout(ctx, flushLimit)
+// flushAll flushes all clients, waiting at most flushTimeout.
+func flushAll(ctx context.Context, instances []*producerInstance) {
+	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 	var flushing sync.WaitGroup
 	for _, in := range instances {
-		flushing.Go(func() { _ = in.client.Flush(ctx) }) // what is left is failed by the client's end
+		flushing.Go(func() { _ = in.client.Flush(ctx) }) // closing the client fails any remaining records
 	}
 	flushing.Wait()
 }
 
-// closeSoon ends the clients of a process that ends, without waiting long.
-func closeSoon(instances []*instance) {
+// closeAllWithTimeout closes all clients, waiting at most closeTimeout.
+func closeAllWithTimeout(instances []*producerInstance) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -306,6 +308,6 @@ func closeSoon(instances []*instance) {
 	}()
 	select {
 	case <-done:
-	case <-time.After(closeLimit):
+	case <-time.After(closeTimeout):
 	}
 }

@@ -11,15 +11,15 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// settings are what the models assume of a franz-go producer: the defaults of
-// scenarios with what the scenario gives, each set on purpose where kgo's own
-// default could change with its version.
-func (in *instance) settings() (*settings, error) {
+// buildOptions returns the kgo options that the simulation models assume for a franz-go producer:
+// the scenario defaults plus the scenario's overrides. Options are set explicitly because kgo's
+// defaults may change between versions.
+func (in *producerInstance) buildOptions() (*clientOptions, error) {
 	c := &in.spec.Config
-	s := &settings{}
-	name := in.plan.entity(in.number)
-	s.common(&in.plan, ClientID(&in.spec.Config.Quota, name))
-	s.kafkaNames(in.spec.Settings)
+	s := &clientOptions{}
+	name := in.plan.entityName(in.index)
+	s.setCommon(&in.plan, ClientID(&in.spec.Config.Quota, name))
+	s.addScenarioSettingsNote(in.spec.Settings)
 	switch c.Acks {
 	case scenario.AcksNone:
 		s.set("RequiredAcks", 0, kgo.RequiredAcks(kgo.NoAck()))
@@ -29,7 +29,7 @@ func (in *instance) settings() (*settings, error) {
 		s.set("RequiredAcks", "all", kgo.RequiredAcks(kgo.AllISRAcks()))
 	}
 	if c.Idempotence {
-		s.remark("DisableIdempotentWrite", "false")
+		s.addNote("DisableIdempotentWrite", "false")
 	} else {
 		s.set("DisableIdempotentWrite", true, kgo.DisableIdempotentWrite())
 		s.set("MaxProduceRequestsInflightPerBroker", c.MaxInFlight, kgo.MaxProduceRequestsInflightPerBroker(c.MaxInFlight))
@@ -52,28 +52,28 @@ func (in *instance) settings() (*settings, error) {
 	s.set("DialTimeout", c.ConnectTimeout, kgo.DialTimeout(c.ConnectTimeout))
 	s.set("MetadataMinAge", c.MetadataMinAge, kgo.MetadataMinAge(c.MetadataMinAge))
 	s.set("MetadataMaxAge", c.MetadataMaxAge, kgo.MetadataMaxAge(c.MetadataMaxAge))
-	s.backoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(in.plan.Seed, name, "back-off"))
-	if err := s.compress(compression(in.spec), noiseFor(in.spec)); err != nil {
+	s.setRetryBackoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(in.plan.Seed, name, "back-off"))
+	if err := s.setCompression(compressionCodec(in.spec), noiseFractionFor(in.spec)); err != nil {
 		return nil, err
 	}
-	in.partition(s, name)
+	in.setPartitioner(s, name)
 	if c.Transactional {
-		id := written(in.spec.Settings, "transactional.id") + "-" + strconv.Itoa(in.number)
+		id := settingValue(in.spec.Settings, "transactional.id") + "-" + strconv.Itoa(in.index)
 		s.set("TransactionalID", id, kgo.TransactionalID(id))
 		s.set("TransactionTimeout", c.TransactionTimeout, kgo.TransactionTimeout(c.TransactionTimeout))
 	}
 	return s, nil
 }
 
-// compression is the producer's codec: kgo's own choice is snappy.
-func compression(p *scenario.Producer) string {
-	if codec := written(p.Settings, "compression.type"); codec != "" {
+// compressionCodec returns the producer's compression.type, or kgo's default, snappy.
+func compressionCodec(p *scenario.Producer) string {
+	if codec := settingValue(p.Settings, "compression.type"); codec != "" {
 		return codec
 	}
 	return "snappy"
 }
 
-func (s *settings) compress(name string, noise float64) error {
+func (s *clientOptions) setCompression(name string, noise float64) error {
 	var codec kgo.CompressionCodec
 	switch name {
 	case "none":
@@ -90,18 +90,18 @@ func (s *settings) compress(name string, noise float64) error {
 		return fmt.Errorf("no compression %q", name)
 	}
 	s.set("ProducerBatchCompression", name, kgo.ProducerBatchCompression(codec))
-	s.remark("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*noise))
+	s.addNote("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*noise))
 	return nil
 }
 
-// noiseFor is the share of a value that must be noise for a producer's batches to compress by the
-// ratio that the models apply. Noise does not compress at all, and each codec leaves a little of
-// the rest of the value and of the headers.
-func noiseFor(p *scenario.Producer) float64 {
-	size := p.Config.CompressionRatio
-	if size == 1 {
+// noiseFractionFor returns the fraction of each value that must be random bytes for a producer's
+// batches to compress at the ratio that the models assume. Random bytes do not compress, and each
+// codec leaves a small residue from the rest of the value and from the headers.
+func noiseFractionFor(p *scenario.Producer) float64 {
+	ratio := p.Config.CompressionRatio
+	if ratio == 1 {
 		return 1
 	}
 	residue := map[string]float64{"snappy": 0.025, "lz4": 0.015, "gzip": 0.015, "zstd": 0.005}
-	return max(0, size-residue[compression(p)])
+	return max(0, ratio-residue[compressionCodec(p)])
 }

@@ -16,81 +16,82 @@ import (
 	"github.com/kafkasim/kafkasim/harness/service"
 )
 
-// An order is a line that a parent writes to a client process.
-type order struct {
-	Leave bool    `json:"leave,omitempty"`
-	Slow  float64 `json:"slow,omitempty"` // factor of the processing time; 0: unchanged
+// A controlCommand is one JSON line that the parent writes to a client process's standard input.
+type controlCommand struct {
+	Leave    bool    `json:"leave,omitempty"`
+	Slowdown float64 `json:"slow,omitempty"` // processing time multiplier; 0 leaves it unchanged
 
-	Trouble *service.Trouble `json:"trouble,omitempty"` // of an instance of a service; nil: unchanged
+	ServiceFault *service.Degradation `json:"trouble,omitempty"` // for a service instance; nil leaves it unchanged
 }
 
-// The lines that a client process writes when it can work, and a member whenever it has its assignment.
+// Status lines that a client process prints: statusReady once it is connected, and statusJoined
+// whenever a consumer receives an assignment.
 const (
-	readyWord  = "ready"
-	joinedWord = "joined"
+	statusReady  = "ready"
+	statusJoined = "joined"
 )
 
-// errOrphan ends a process whose parent is gone.
-var errOrphan = errors.New("load: whoever gave the commands is gone")
+// errParentGone ends a client process whose parent has exited.
+var errParentGone = errors.New("load: whoever gave the commands is gone")
 
-// A runner is a client process from inside.
+// A runner holds the state of a client process, on the child's side.
 type runner struct {
-	plan    Plan
-	journal *journal.Writer
-	tell    func(word string)
-	words   io.Writer // for what goes wrong and does not end the process
+	plan         Plan
+	journal      *journal.Writer
+	reportStatus func(status string)
+	stderr       io.Writer // receives non-fatal errors
 
-	leave     chan struct{} // closed when the process shall end in good order
-	leaveOnce sync.Once
-	slow      atomic.Uint64 // bits of the factor of the processing time
-	trouble   atomic.Pointer[service.Trouble]
-	meter     meter
+	shutdownRequested chan struct{} // closed when a graceful shutdown is requested
+	shutdownOnce      sync.Once
+	slowdownBits      atomic.Uint64 // float64 bits of the processing time multiplier
+	serviceFault      atomic.Pointer[service.Degradation]
+	meter             usageMeter
 }
 
-// Run is a client process: it works until it is told to leave, and returns when
-// it has left, or when ctx or commands end before, and then without saying goodbye
-// to anybody. With nil commands only ctx ends it.
+// Run executes a client plan until it receives a leave command, and returns after a graceful
+// shutdown. If ctx is done or commands reaches EOF first, it returns without a graceful shutdown.
+// If commands is nil, only ctx stops it.
 func Run(ctx context.Context, p Plan, commands io.Reader) error {
 	return run(ctx, p, commands, io.Discard, func(string) {})
 }
 
-// Main is Run for a process of its own: the plan is in a file, a line on out says
-// that the clients can work, and words takes what they complain about.
-func Main(ctx context.Context, file string, commands io.Reader, out, words io.Writer) error {
+// Main is the entry point of a client process. It runs the plan stored in file, prints status lines
+// to out and writes non-fatal errors to stderr.
+func Main(ctx context.Context, file string, commands io.Reader, out, stderr io.Writer) error {
 	p, err := readPlan(file)
 	if err != nil {
 		return err
 	}
-	debug.SetGCPercent(leanGC)
-	return run(ctx, p, commands, words, func(word string) { _, _ = fmt.Fprintln(out, word) }) // nobody listening shows when commands end
+	debug.SetGCPercent(clientGCPercent)
+	return run(ctx, p, commands, stderr, func(status string) { _, _ = fmt.Fprintln(out, status) }) // a dead parent is detected by EOF on commands
 }
 
-// leanGC trades a few megabytes for fewer collections: a client process has a
-// small heap, and shares two cores with a cluster.
-const leanGC = 400
+// clientGCPercent trades a few megabytes for fewer garbage collections. A client process has a
+// small heap and shares two cores with the cluster.
+const clientGCPercent = 400
 
-func run(ctx context.Context, p Plan, commands io.Reader, words io.Writer, tell func(word string)) error {
-	if err := p.check(); err != nil {
+func run(ctx context.Context, p Plan, commands io.Reader, stderr io.Writer, reportStatus func(status string)) error {
+	if err := p.validate(); err != nil {
 		return err
 	}
-	r := &runner{plan: p, tell: tell, words: words, leave: make(chan struct{})}
-	r.slow.Store(math.Float64bits(1))
-	r.trouble.Store(&p.Trouble)
+	r := &runner{plan: p, reportStatus: reportStatus, stderr: stderr, shutdownRequested: make(chan struct{})}
+	r.slowdownBits.Store(math.Float64bits(1))
+	r.serviceFault.Store(&p.Trouble)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	if commands != nil {
-		go func() { cancel(r.obey(commands)) }()
+		go func() { cancel(r.handleCommands(commands)) }()
 	}
 	var err error
 	switch p.Role {
 	case journal.RoleProducer:
-		err = r.produce(ctx)
+		err = r.runProducer(ctx)
 	case journal.RoleService:
-		err = r.serve(ctx)
+		err = r.runService(ctx)
 	case journal.RoleRequests:
-		err = r.request(ctx)
+		err = r.runRequestGenerator(ctx)
 	default:
-		err = r.consume(ctx)
+		err = r.runConsumer(ctx)
 	}
 	if err == nil {
 		err = context.Cause(ctx)
@@ -101,60 +102,60 @@ func run(ctx context.Context, p Plan, commands io.Reader, words io.Writer, tell 
 	return err
 }
 
-// obey carries out commands until they end. After leave it waits for the end of
-// the input, so that a parent's death still ends the process.
-func (r *runner) obey(commands io.Reader) error {
+// handleCommands executes commands until the input ends. It keeps reading after a leave command, so
+// that the parent's death still ends the process.
+func (r *runner) handleCommands(commands io.Reader) error {
 	lines := bufio.NewScanner(commands)
 	for lines.Scan() {
-		var c order
+		var c controlCommand
 		if err := json.Unmarshal(lines.Bytes(), &c); err != nil {
 			return fmt.Errorf("load: command %q: %w", lines.Text(), err)
 		}
-		if c.Slow > 0 {
-			r.slow.Store(math.Float64bits(c.Slow))
+		if c.Slowdown > 0 {
+			r.slowdownBits.Store(math.Float64bits(c.Slowdown))
 		}
-		if c.Trouble != nil {
-			r.trouble.Store(c.Trouble)
+		if c.ServiceFault != nil {
+			r.serviceFault.Store(c.ServiceFault)
 		}
 		if c.Leave {
-			r.leaveOnce.Do(func() { close(r.leave) })
+			r.shutdownOnce.Do(func() { close(r.shutdownRequested) })
 		}
 	}
-	return errOrphan
+	return errParentGone
 }
 
-// slowness is the factor of the processing time.
-func (r *runner) slowness() float64 { return math.Float64frombits(r.slow.Load()) }
+// slowdown returns the current processing time multiplier.
+func (r *runner) slowdown() float64 { return math.Float64frombits(r.slowdownBits.Load()) }
 
-// leaving reports whether the process was told to end.
-func (r *runner) leaving() bool {
+// isShuttingDown reports whether a graceful shutdown has been requested.
+func (r *runner) isShuttingDown() bool {
 	select {
-	case <-r.leave:
+	case <-r.shutdownRequested:
 		return true
 	default:
 		return false
 	}
 }
 
-// begin opens the journal.
-func (r *runner) begin(notes map[string]string) (err error) {
-	r.journal, err = journal.Create(r.plan.Journal, r.plan.header(notes))
+// createJournal creates the process's journal with the given header notes.
+func (r *runner) createJournal(notes map[string]string) (err error) {
+	r.journal, err = journal.Create(r.plan.Journal, r.plan.journalHeader(notes))
 	return err
 }
 
-// note writes an entry of now.
-func (r *runner) note(e journal.Entry) {
-	e.At = now()
+// recordNow appends an entry to the journal, stamped with the current time.
+func (r *runner) recordNow(e journal.Entry) {
+	e.At = nowNanos()
 	r.journal.Append(e)
 }
 
-// quit is closed when the process shall leave or ctx has ended.
-func (r *runner) quit(ctx context.Context) <-chan struct{} {
+// quitChannel returns a channel that is closed when a shutdown is requested or ctx is done.
+func (r *runner) quitChannel(ctx context.Context) <-chan struct{} {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		select {
-		case <-r.leave:
+		case <-r.shutdownRequested:
 		case <-ctx.Done():
 		}
 	}()

@@ -18,17 +18,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// serve is the process of one instance of a service.
-func (r *runner) serve(ctx context.Context) error {
+// runService runs a process that hosts one service instance.
+func (r *runner) runService(ctx context.Context) error {
 	p := &r.plan
 	s := &p.Spec.Services[p.Index]
 	in := &service.Instance{
-		Services: p.Spec.Services, Service: p.Index, Number: p.Member - 1, Folder: p.Sockets, Draws: r.stream("times"),
-		Trouble: func() service.Trouble { return *r.trouble.Load() }, Thread: r.noteThread,
+		Services: p.Spec.Services, Service: p.Index, Number: p.Member - 1, SocketDir: p.Sockets, Rand: r.serviceRandomStream("times"),
+		CurrentDegradation: func() service.Degradation { return *r.serviceFault.Load() }, OnThreadChange: r.recordThreadUsage,
 	}
-	var writers []*instance
+	var producers []*producerInstance
 	if s.Publishes == nil {
-		if err := r.begin(nil); err != nil {
+		if err := r.createJournal(nil); err != nil {
 			return err
 		}
 	} else {
@@ -36,76 +36,78 @@ func (r *runner) serve(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("load: service %s: %w", s.Name, err)
 		}
-		in.Publish, writers = w.publish, []*instance{&w.instance}
+		in.Publish, producers = w.publish, []*producerInstance{&w.producerInstance}
 	}
-	defer closeSoon(writers)
+	defer closeAllWithTimeout(producers)
 	stop, err := in.Listen(ctx)
 	if err != nil {
 		return fmt.Errorf("load: instance %d of %s: %w", p.Member, s.Name, err)
 	}
-	go r.prepare(ctx, writers)
-	if <-r.quit(ctx); ctx.Err() == nil {
-		r.note(journal.Entry{Kind: journal.Leaving})
-		flush(ctx, writers)
+	go r.warmUpAndSignalReady(ctx, producers)
+	if <-r.quitChannel(ctx); ctx.Err() == nil {
+		r.recordNow(journal.Entry{Kind: journal.Leaving})
+		flushAll(ctx, producers)
 	}
-	closeSoon(writers) // threads that wait for Kafka return
+	closeAllWithTimeout(producers) // unblocks threads that are waiting for Kafka
 	stop()
 	return nil
 }
 
-// stream has random numbers of an instance of a service, other ones in each of its lives.
-func (r *runner) stream(purpose string) rng.Stream {
+// serviceRandomStream returns a random stream for a service instance. Each incarnation gets a
+// different stream.
+func (r *runner) serviceRandomStream(purpose string) rng.Stream {
 	p := &r.plan
 	return rng.New(p.Seed, "service/"+p.Spec.Services[p.Index].Name+"/"+strconv.Itoa(p.Member), purpose+", life "+strconv.Itoa(p.Life))
 }
 
-func (r *runner) noteThread(taken bool) {
-	if taken {
-		r.note(journal.Entry{Kind: journal.ThreadTaken})
+func (r *runner) recordThreadUsage(acquired bool) {
+	if acquired {
+		r.recordNow(journal.Entry{Kind: journal.ThreadAcquired})
 	} else {
-		r.note(journal.Entry{Kind: journal.ThreadFreed})
+		r.recordNow(journal.Entry{Kind: journal.ThreadReleased})
 	}
 }
 
-// A publisher is the producer of an instance of a service.
+// A publisher is the Kafka producer of a service instance.
 type publisher struct {
-	instance
+	producerInstance
 
-	service *scenario.Service
-	mutex   sync.Mutex // guards what follows, and keeps the records in the order of their sequences
-	next    uint64
-	keys    *workload.Keys   // nil: records have none
-	sizes   []workload.Sizes // of what a consumer's call leads to, then by caller
-	draws   rng.Stream
+	service      *scenario.Service
+	mutex        sync.Mutex // guards the fields below and keeps records in sequence order
+	nextSequence uint64
+	keys         *workload.KeySampler   // nil if records have no key
+	sizes        []workload.SizeSampler // index 0 is for calls from consumers, i+1 for Spec.Requests[i]
+	random       rng.Stream
 }
 
-// newPublisher begins the journal, and makes the client.
+// newPublisher creates the journal and the Kafka client of a service instance.
 func (r *runner) newPublisher(s *scenario.Service) (*publisher, error) {
 	spec := &r.plan.Spec.Producers[*s.Publishes]
-	w := &publisher{service: s, next: r.plan.Published, draws: r.stream("records"), sizes: []workload.Sizes{workload.NewSizes(spec.RecordSize)}}
-	w.runner, w.spec, w.number, w.probe, w.noise = r, spec, r.plan.Member-1, &kgo.Record{}, noiseFor(spec)
+	w := &publisher{service: s, nextSequence: r.plan.Published, random: r.serviceRandomStream("records"), sizes: []workload.SizeSampler{workload.NewSizeSampler(spec.RecordSize)}}
+	w.runner, w.spec, w.index, w.probe, w.noiseFraction = r, spec, r.plan.Member-1, &kgo.Record{}, noiseFractionFor(spec)
 	for i := range r.plan.Spec.Requests {
-		w.sizes = append(w.sizes, workload.NewSizes(r.plan.Spec.Requests[i].RecordSize))
+		w.sizes = append(w.sizes, workload.NewSizeSampler(r.plan.Spec.Requests[i].RecordSize))
 	}
 	if spec.Keys.Count > 0 {
-		w.keys = workload.NewKeys(spec.Keys)
+		w.keys = workload.NewKeySampler(spec.Keys)
 	}
-	return w, w.dial()
+	return w, w.createClient()
 }
 
-// publish writes the record of a call, and waits for as much as the service does before it answers.
+// publish produces the record for one service call and reports whether it succeeded. It waits for
+// the acknowledgement only if the service is configured to.
 func (w *publisher) publish(from service.Origin) bool {
 	outcome := make(chan error, 1)
 	w.mutex.Lock()
-	id, at := journal.ID{Producer: uint16(*w.service.Publishes), Instance: uint16(w.number), Sequence: w.next}, now()
-	w.next++
-	record := &kgo.Record{Topic: w.topic(), Partition: -1}
+	id, at := journal.RecordID{Producer: uint16(*w.service.Publishes), Instance: uint16(w.index), Sequence: w.nextSequence}, nowNanos()
+	w.nextSequence++
+	record := &kgo.Record{Topic: w.topicName(), Partition: -1}
 	if w.keys != nil {
-		record.Key = strconv.AppendInt(nil, int64(w.keys.Next(&w.draws)), 10)
+		record.Key = strconv.AppendInt(nil, int64(w.keys.Next(&w.random)), 10)
 	}
-	record.Value = encodeValue(id, at, valueSize(int(w.sizes[from.Caller+1].Next(&w.draws)), len(record.Key)), w.noise)
+	record.Value = encodeValueWithNoise(id, at, valueSize(int(w.sizes[from.Caller+1].Next(&w.random)), len(record.Key)), w.noiseFraction)
 	if from.Caller >= 0 {
-		w.journal.Append(journal.Entry{Kind: journal.Caused, At: at, ID: id, Intended: from.Since, Count: int32(from.Caller)})
+		w.journal.Append(journal.Entry{Kind: journal.PublishedForRequest, At: at, ID: id, ScheduledAt: from.StartUnixNano, Count: int32(from.Caller)})
 	}
 	w.send(id, at, record, outcome)
 	w.mutex.Unlock()
@@ -115,90 +117,92 @@ func (w *publisher) publish(from service.Origin) bool {
 	return <-outcome == nil
 }
 
-// request is the process that makes one entry's requests, each at its time whatever became of the others.
-func (r *runner) request(ctx context.Context) error {
+// runRequestGenerator runs the process for one entry of Spec.Requests. It sends each request on
+// schedule, regardless of earlier requests (open loop).
+func (r *runner) runRequestGenerator(ctx context.Context) error {
 	p := &r.plan
 	q := &p.Spec.Requests[p.Index]
-	if err := r.begin(nil); err != nil {
+	if err := r.createJournal(nil); err != nil {
 		return err
 	}
-	c := &caller{runner: r, spec: q, client: service.NewClient(p.Spec.Services, p.Sockets, p.Index)}
+	c := &requestGenerator{runner: r, spec: q, client: service.NewClient(p.Spec.Services, p.Sockets, p.Index)}
 	defer c.client.Close()
-	r.note(journal.Entry{Kind: journal.Ready})
-	r.tell(readyWord)
+	r.recordNow(journal.Entry{Kind: journal.Ready})
+	r.reportStatus(statusReady)
 	arrivals := workload.NewArrivals(workload.NewCurve(q.Rate, p.Spec.Duration), q.Arrivals, 0, 1, rng.New(p.Seed, "requests/"+q.Name, "arrivals"))
-	calling, stop := context.WithCancel(ctx)
-	var open sync.WaitGroup
-	var clock sleeper
+	callCtx, stop := context.WithCancel(ctx)
+	var inFlight sync.WaitGroup
+	var clock preciseSleeper
 	defer clock.close()
-	quit := r.quit(ctx)
+	quit := r.quitChannel(ctx)
 	for at := arrivals.Next(); time.Duration(at) < p.Spec.Duration; at = arrivals.Next() {
-		due := p.at(time.Duration(at))
-		if !clock.until(due, quit) {
+		due := p.unixNanosAt(time.Duration(at))
+		if !clock.sleepUntil(due, quit) {
 			break
 		}
-		r.note(journal.Entry{Kind: journal.Requested, Intended: due, Late: now() - due})
-		open.Go(func() { c.ask(calling, due) })
+		r.recordNow(journal.Entry{Kind: journal.Requested, ScheduledAt: due, GeneratorDelay: nowNanos() - due})
+		inFlight.Go(func() { c.sendRequest(callCtx, due) })
 	}
 	<-quit
 	stop()
-	open.Wait()
+	inFlight.Wait()
 	if ctx.Err() == nil {
-		r.note(journal.Entry{Kind: journal.Leaving})
+		r.recordNow(journal.Entry{Kind: journal.Leaving})
 	}
 	return nil
 }
 
-// A caller is all who make one entry's requests.
-type caller struct {
+// A requestGenerator represents all callers of one entry of Spec.Requests.
+type requestGenerator struct {
 	*runner
-	spec    *scenario.Requests
-	client  *service.Client
-	waiting atomic.Int64 // for a retry
+	spec           *scenario.RequestSource
+	client         *service.Client
+	pendingRetries atomic.Int64 // requests that are waiting to be retried
 }
 
-// ask is one request with all its retries. One that is under way when ctx ends has no end.
-func (c *caller) ask(ctx context.Context, due int64) {
-	end := journal.Entry{Kind: journal.Replied, Intended: due, Code: journal.CodeRetries}
+// sendRequest performs one request, including its retries. A request that is still in flight when
+// ctx is done gets no Replied journal entry.
+func (c *requestGenerator) sendRequest(ctx context.Context, due int64) {
+	end := journal.Entry{Kind: journal.Replied, ScheduledAt: due, Code: journal.CodeRetriesExhausted}
 	pause := func() bool {
 		if c.spec.Backoff == 0 {
 			return ctx.Err() == nil
 		}
-		defer c.waiting.Add(-1)
-		if c.waiting.Add(1) > int64(c.spec.Buffer) {
+		defer c.pendingRetries.Add(-1)
+		if c.pendingRetries.Add(1) > int64(c.spec.Buffer) {
 			end.Code = journal.CodeBufferFull
 			return false
 		}
 		return service.Sleep(ctx, c.spec.Backoff)
 	}
-	if c.client.Call(ctx, c.spec.To, service.Origin{Caller: c.plan.Index, Since: due}, service.Patience{Timeout: c.spec.Timeout, Retries: c.spec.Retries, Pause: pause}) {
+	if c.client.Call(ctx, c.spec.To, service.Origin{Caller: c.plan.Index, StartUnixNano: due}, service.RetryPolicy{Timeout: c.spec.Timeout, Retries: c.spec.Retries, WaitBeforeRetry: pause}) {
 		end.Code = 0
 	}
 	if ctx.Err() == nil {
-		c.note(end)
+		c.recordNow(end)
 	}
 }
 
-// callServices works records off as process does, where each also waits for services: a thread takes the next record
-// when they have answered for its last one.
-func (m *member) callServices(ctx context.Context, records []polled) {
-	if m.services == nil {
-		m.services = service.NewClient(m.plan.Spec.Services, m.plan.Sockets, m.plan.Member)
+// processWithServiceCalls processes records that also require service calls. A thread takes its
+// next record only after the services have responded for the previous one.
+func (m *consumer) processWithServiceCalls(ctx context.Context, records []polledRecord) {
+	if m.serviceClient == nil {
+		m.serviceClient = service.NewClient(m.plan.Spec.Services, m.plan.Sockets, m.plan.Member)
 	}
-	patience := service.Patience{Timeout: scenario.Forever, Retries: math.MaxInt, Pause: service.Backoff(ctx, scenario.CallAgain)}
-	threads := make(chan struct{}, max(1, m.work.law.Threads))
+	retryPolicy := service.RetryPolicy{Timeout: scenario.Forever, Retries: math.MaxInt, WaitBeforeRetry: service.Backoff(ctx, scenario.DefaultCallBackoff)}
+	threads := make(chan struct{}, max(1, m.processor.config.Threads))
 	var working sync.WaitGroup
 	for _, record := range records {
 		threads <- struct{}{}
-		takes := m.work.draw(m.slowness())
+		processingTime := m.processor.sampleDuration(m.slowdown())
 		working.Go(func() {
 			defer func() { <-threads }()
-			done := service.Sleep(ctx, takes)
-			for _, to := range m.work.law.Calls {
-				done = done && m.services.Call(ctx, to, service.Origin{Caller: -1}, patience)
+			done := service.Sleep(ctx, processingTime)
+			for _, to := range m.processor.config.Calls {
+				done = done && m.serviceClient.Call(ctx, to, service.Origin{Caller: -1}, retryPolicy)
 			}
 			if done {
-				m.finish(record, 0)
+				m.recordProcessed(record, 0)
 			}
 		})
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/harness/service"
 )
 
-// sockets is a folder with a short path, as those of sockets must be.
-func sockets(t *testing.T) string {
+// socketDir returns a temporary directory whose path is short enough for Unix sockets.
+func socketDir(t *testing.T) string {
 	t.Helper()
 	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // a test's own has the test's name in it
 	if err != nil {
@@ -22,45 +22,45 @@ func sockets(t *testing.T) string {
 
 func TestRequestsReachAStoreThroughKafka(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, `services:
+	spec := specWithClients(t, `services:
   store: {threads: 2, time: 1 ms}
   api: {threads: 2, time: 1 ms, publishes: events, answers: acknowledged}
 requests: [{name: devices, to: api, rate: 10/s, arrivals: even}]
 producers: [{name: api, client: franz-go}]
 consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {auto.offset.reset: earliest}, processing: {time: 1 ms, threads: 2, calls: [store]}}]
 `)
-	c, folder := fake(t), sockets(t)
-	begin := func(role string, index int, published uint64) *running {
+	c, folder := startFakeCluster(t), socketDir(t)
+	begin := func(role string, index int, published uint64) *inProcessClient {
 		p := newPlan(t, spec, c, role)
 		p.Index, p.Sockets, p.Published = index, folder, published
-		r := start(t, p)
-		until(t, p.Journal, role+" is ready", atLeast(1, journal.Ready))
+		r := startInProcess(t, p)
+		waitForJournal(t, p.Journal, role+" is ready", atLeast(1, journal.Ready))
 		return r
 	}
 	store, api := begin(journal.RoleService, 0, 0), begin(journal.RoleService, 1, 100)
 	member, devices := begin(journal.RoleConsumer, 0, 0), begin(journal.RoleRequests, 0, 0)
-	until(t, devices.plan.Journal, "all have an end", atLeast(20, journal.Replied))
-	until(t, member.plan.Journal, "all are processed", atLeast(20, journal.Processed))
+	waitForJournal(t, devices.plan.Journal, "all have an end", atLeast(20, journal.Replied))
+	waitForJournal(t, member.plan.Journal, "all are processed", atLeast(20, journal.Processed))
 
-	answered := map[int64]int64{} // by when the request was made
-	for _, e := range devices.leave().Entries {
+	answered := map[int64]int64{} // response time, keyed by the request's scheduled time
+	for _, e := range devices.shutDown().Entries {
 		if e.Kind == journal.Replied && e.Code == 0 {
-			answered[e.Intended] = e.At
+			answered[e.ScheduledAt] = e.At
 		}
 	}
-	member.leave()
-	causes, next := map[journal.ID]int64{}, uint64(100)
-	for _, e := range api.leave().Entries {
+	member.shutDown()
+	causes, next := map[journal.RecordID]int64{}, uint64(100)
+	for _, e := range api.shutDown().Entries {
 		switch {
-		case e.Kind == journal.Caused && e.ID.Sequence != next:
+		case e.Kind == journal.PublishedForRequest && e.ID.Sequence != next:
 			t.Fatalf("record %d where %d is next", e.ID.Sequence, next)
-		case e.Kind == journal.Caused:
-			causes[e.ID], next = e.Intended, next+1
+		case e.Kind == journal.PublishedForRequest:
+			causes[e.ID], next = e.ScheduledAt, next+1
 		case e.Kind == journal.Acked && answered[causes[e.ID]] < e.At:
 			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.ID.Sequence)
 		}
 	}
-	if calls := count(store.leave().Entries, journal.ThreadFreed); len(answered) != 20 || len(causes) != 20 || calls != 20 {
+	if calls := countEntries(store.shutDown().Entries, journal.ThreadReleased); len(answered) != 20 || len(causes) != 20 || calls != 20 {
 		t.Errorf("of 20 requests %d were answered, %d published and %d stored", len(answered), len(causes), calls)
 	}
 }
@@ -68,7 +68,7 @@ consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {
 func TestRequestsFailOrAreDropped(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name, more      string
+		name, extraKeys string
 		calls           int
 		failed, dropped int
 	}{
@@ -77,22 +77,22 @@ func TestRequestsFailOrAreDropped(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			spec := parse(t, "services: {api: {threads: 1, time: 1 ms}}\nrequests: [{name: devices, to: api, rate: 2/s, arrivals: even, "+c.more+"}]\n")
-			p := Plan{Spec: spec, Role: journal.RoleService, Member: 1, Seeds: []string{"unused"}, Sockets: sockets(t), Trouble: service.Trouble{Errors: 1}}
+			spec := specWithClients(t, "services: {api: {threads: 1, time: 1 ms}}\nrequests: [{name: devices, to: api, rate: 2/s, arrivals: even, "+c.extraKeys+"}]\n")
+			p := Plan{Spec: spec, Role: journal.RoleService, Member: 1, Seeds: []string{"unused"}, Sockets: socketDir(t), Trouble: service.Degradation{Errors: 1}}
 			p.Journal = p.Sockets + "/api"
-			api := start(t, p)
-			until(t, p.Journal, "the service is ready", atLeast(1, journal.Ready))
+			api := startInProcess(t, p)
+			waitForJournal(t, p.Journal, "the service is ready", atLeast(1, journal.Ready))
 			p.Role, p.Journal, p.Zero = journal.RoleRequests, p.Sockets+"/devices", time.Now().Add(-spec.Duration)
-			devices := start(t, p)
-			until(t, p.Journal, "all have an end", atLeast(4, journal.Replied))
+			devices := startInProcess(t, p)
+			waitForJournal(t, p.Journal, "all have an end", atLeast(4, journal.Replied))
 			ends := map[int16]int{}
-			for _, e := range devices.leave().Entries {
+			for _, e := range devices.shutDown().Entries {
 				if e.Kind == journal.Replied {
 					ends[e.Code]++
 				}
 			}
-			calls := count(api.leave().Entries, journal.ThreadTaken)
-			if calls != c.calls || ends[journal.CodeRetries] != c.failed || ends[journal.CodeBufferFull] != c.dropped {
+			calls := countEntries(api.shutDown().Entries, journal.ThreadAcquired)
+			if calls != c.calls || ends[journal.CodeRetriesExhausted] != c.failed || ends[journal.CodeBufferFull] != c.dropped {
 				t.Errorf("%d calls, and ends by code %v", calls, ends)
 			}
 		})

@@ -10,83 +10,82 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// An offer is a record that the scenario brings into being.
-type offer struct {
+// A scheduledRecord is a record that the scenario schedules for a producer instance.
+type scheduledRecord struct {
 	sequence uint64
-	at       time.Duration // since the scenario's time 0
-	key      []byte        // nil: none
-	size     int           // serialized
+	at       time.Duration // time since the start of the scenario
+	key      []byte        // nil if the record has no key
+	size     int           // serialized size in bytes
 }
 
-// A source is the offers of one producer instance. It draws from the streams
-// that the simulator draws from, in the same order: with the same seed both see the
-// same records.
-type source struct {
-	duration time.Duration
-	arrivals workload.Arrivals
-	keys     *workload.Keys
-	keyDraws rng.Stream
-	sizes    workload.Sizes
-	draws    rng.Stream
-	next     uint64
+// A recordSource generates the scheduled records of one producer instance. It uses the same random
+// streams in the same order as the simulator, so with the same seed both generate the same records.
+type recordSource struct {
+	duration     time.Duration
+	arrivals     workload.Arrivals
+	keys         *workload.KeySampler
+	keyStream    rng.Stream
+	sizes        workload.SizeSampler
+	sizeStream   rng.Stream
+	nextSequence uint64
 }
 
-// newSource returns the offers of an instance; keys may be shared, and are nil
-// for records without one.
-func newSource(spec *scenario.Spec, producer, instance int, seed uint64, curve *workload.Curve, keys *workload.Keys) *source {
+// newRecordSource returns the record source of a producer instance. keys may be shared between
+// instances, and is nil for keyless records.
+func newRecordSource(spec *scenario.Spec, producer, instance int, seed uint64, curve *workload.Curve, keys *workload.KeySampler) *recordSource {
 	p := &spec.Producers[producer]
-	name := producerEntity(spec, producer, instance)
-	return &source{
+	name := producerEntityName(spec, producer, instance)
+	return &recordSource{
 		duration: spec.Duration,
 		arrivals: workload.NewArrivals(curve, p.Arrivals, instance, p.Instances, rng.New(seed, name, "arrivals")),
-		keys:     keys, keyDraws: rng.New(seed, name, "keys"),
-		sizes: workload.NewSizes(p.RecordSize), draws: rng.New(seed, name, "sizes"),
+		keys:     keys, keyStream: rng.New(seed, name, "keys"),
+		sizes: workload.NewSizeSampler(p.RecordSize), sizeStream: rng.New(seed, name, "sizes"),
 	}
 }
 
-// sources are those of all instances of a producer.
-func sources(spec *scenario.Spec, producer int, seed uint64) []*source {
+// newRecordSources returns a record source for each instance of a producer.
+func newRecordSources(spec *scenario.Spec, producer int, seed uint64) []*recordSource {
 	p := &spec.Producers[producer]
 	curve := workload.NewCurve(p.Rate, spec.Duration)
-	var keys *workload.Keys
+	var keys *workload.KeySampler
 	if p.Keys.Count > 0 {
-		keys = workload.NewKeys(p.Keys)
+		keys = workload.NewKeySampler(p.Keys)
 	}
-	all := make([]*source, p.Instances)
+	all := make([]*recordSource, p.Instances)
 	for i := range all {
-		all[i] = newSource(spec, producer, i, seed, curve, keys)
+		all[i] = newRecordSource(spec, producer, i, seed, curve, keys)
 	}
 	return all
 }
 
-// take is the next offer, if there is one more.
-func (s *source) take() (offer, bool) {
+// next returns the next scheduled record, or false if there are no more.
+func (s *recordSource) next() (scheduledRecord, bool) {
 	at := s.arrivals.Next()
 	if at == sim.Never || time.Duration(at) >= s.duration {
-		return offer{}, false
+		return scheduledRecord{}, false
 	}
-	o := offer{sequence: s.next, at: time.Duration(at)}
-	s.next++
+	o := scheduledRecord{sequence: s.nextSequence, at: time.Duration(at)}
+	s.nextSequence++
 	if s.keys != nil {
-		o.key = strconv.AppendInt(nil, int64(s.keys.Next(&s.keyDraws)), 10)
+		o.key = strconv.AppendInt(nil, int64(s.keys.Next(&s.keyStream)), 10)
 	}
-	o.size = int(s.sizes.Next(&s.draws))
+	o.size = int(s.sizes.Next(&s.sizeStream))
 	return o, true
 }
 
-// Offered is when the scenario brings each record of a producer into being, since
-// its time 0: for each instance, ascending, and the index is the record's sequence.
-// What a client process has not been there to take is in it too. Where each record waits
-// for the last one's end, or for a call, nobody knows before; the journal tells.
-func Offered(spec *scenario.Spec, producer int, seed uint64) [][]time.Duration {
+// ScheduledTimes returns, for each instance of a producer, the ascending times since the start of
+// the scenario at which its records are due, indexed by sequence number. It includes records that
+// were due while the process was down. The lists are empty if records are triggered by an
+// acknowledgement or a service call, because only the journal has those times.
+func ScheduledTimes(spec *scenario.Spec, producer int, seed uint64) [][]time.Duration {
 	all := make([][]time.Duration, 0, spec.Producers[producer].Instances)
-	for _, s := range sources(spec, producer, seed) {
+	for _, s := range newRecordSources(spec, producer, seed) {
 		var at []time.Duration
-		if !spec.Producers[producer].Arrivals.Planned() {
+		if !spec.Producers[producer].Arrivals.IsOpenLoop() {
 			all = append(all, at)
 			continue
 		}
-		for o, more := s.take(); more; o, more = s.take() {
+		for o, more := s.next(); more; o, more = s.next() {
 			at = append(at, o.at)
 		}
 		all = append(all, at)

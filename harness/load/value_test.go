@@ -12,9 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestValuesSayWhoTheyAre(t *testing.T) {
+func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 	t.Parallel()
-	want := journal.ID{Producer: 65535, Instance: 7, Sequence: math.MaxUint64}
+	want := journal.RecordID{Producer: 65535, Instance: 7, Sequence: math.MaxUint64}
 	for _, size := range []int{0, 23, 24, 25, 31, 32, 1000} {
 		value := EncodeValue(want, -5, size)
 		id, intended, err := DecodeValue(value)
@@ -29,15 +29,15 @@ func TestValuesSayWhoTheyAre(t *testing.T) {
 			t.Error("somebody else's value was read")
 		}
 	}
-	if a, b := EncodeValue(journal.ID{Sequence: 1}, 0, 100), EncodeValue(journal.ID{Sequence: 2}, 0, 100); bytes.Equal(a[24:], b[24:]) {
+	if a, b := EncodeValue(journal.RecordID{Sequence: 1}, 0, 100), EncodeValue(journal.RecordID{Sequence: 2}, 0, 100); bytes.Equal(a[24:], b[24:]) {
 		t.Error("two records have the same noise")
 	}
 }
 
-// TestBatchesCompressAsTheModelsAssume compresses batches of records as kgo
-// does. The models' ratio is one figure for all sizes of records; within a tenth of
-// it is as close as one share of noise comes for batches of a few records of 512 B to
-// 8 KiB; a single small one compresses worse.
+// TestBatchesCompressAsTheModelsAssume compresses record batches with kgo's codecs. The models use
+// one ratio for all record sizes. The tolerance is 10 %, which is the best that a single noise
+// fraction achieves for batches of several records of 512 B to 8 KiB; a single small record
+// compresses worse.
 func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -53,11 +53,11 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 		{"zstd", "compression_ratio: 1.25, ", 0.8},
 	} {
 		codec, want := c.codec, c.want
-		spec := parse(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, "+c.key+"client: franz-go, config: {compression.type: "+codec+"}}\n")
+		spec := specWithClients(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, "+c.key+"client: franz-go, config: {compression.type: "+codec+"}}\n")
 		if got := spec.Producers[0].Config.CompressionRatio; got != want {
 			t.Errorf("%s: the models assume %g, this test %g", codec, got, want)
 		}
-		if got := compression(&spec.Producers[0]); got != codec {
+		if got := compressionCodec(&spec.Producers[0]); got != codec {
 			t.Errorf("the codec of the scenario is %s, not %s", got, codec)
 		}
 		compressor := compressorOf(t, codec)
@@ -67,8 +67,8 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 				for i := range records {
 					r := kmsg.NewRecord()
 					r.OffsetDelta, r.TimestampDelta64, r.Length = int32(i), int64(i), int32(size)
-					id := journal.ID{Producer: 1, Instance: 2, Sequence: uint64(1000 + i)}
-					r.Value = encodeValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueSize(size, 0), noiseFor(&spec.Producers[0]))
+					id := journal.RecordID{Producer: 1, Instance: 2, Sequence: uint64(1000 + i)}
+					r.Value = encodeValueWithNoise(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueSize(size, 0), noiseFractionFor(&spec.Producers[0]))
 					batch = r.AppendTo(batch)
 				}
 				ratio := 1.0
@@ -82,10 +82,10 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 			}
 		}
 	}
-	if got := compression(&scenario.Producer{}); got != "snappy" {
+	if got := compressionCodec(&scenario.Producer{}); got != "snappy" {
 		t.Errorf("without a word the codec is %s, want kgo's", got)
 	}
-	if err := new(settings).compress("brotli", 1); err == nil {
+	if err := new(clientOptions).setCompression("brotli", 1); err == nil {
 		t.Error("a codec that kgo does not have was taken")
 	}
 }

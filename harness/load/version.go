@@ -2,7 +2,7 @@ package load
 
 import "runtime/debug"
 
-// kgoVersion is the version of franz-go that this program was built with.
+// kgoVersion returns the version of franz-go that this program was built with.
 func kgoVersion() string {
 	info, known := debug.ReadBuildInfo()
 	if !known {

@@ -5,17 +5,18 @@ import (
 	"strings"
 )
 
-// A module is a login module with its options.
-type module struct {
+// A loginModule is a JAAS login module class and its options.
+type loginModule struct {
 	class   string
 	options map[string]string
 }
 
-// readModule reads `CLASS required NAME=VALUE … ;` as Kafka does (JaasConfig.java, with Java's StreamTokenizer).
-// What it says of mistakes has no word of the text: any may be part of a password.
-func readModule(text string) (module, error) {
-	t := &tokens{rest: []rune(text)}
-	m := module{class: t.next().text, options: map[string]string{}}
+// parseLoginModule parses `CLASS required NAME=VALUE … ;` in the same way as Kafka
+// (JaasConfig.java, which uses Java's StreamTokenizer). Its errors never quote the input, because
+// any word may be part of a password.
+func parseLoginModule(text string) (loginModule, error) {
+	t := &jaasTokenizer{remaining: []rune(text)}
+	m := loginModule{class: t.next().text, options: map[string]string{}}
 	switch flag := strings.ToLower(t.next().text); {
 	case m.class == "":
 		return m, errors.New("names no login module")
@@ -26,121 +27,123 @@ func readModule(text string) (module, error) {
 	for {
 		name := t.next()
 		switch {
-		case name.sign == ';':
-			if t.next() != (token{}) {
+		case name.punctuation == ';':
+			if t.next() != (jaasToken{}) {
 				return m, errors.New("goes on behind its semicolon; one login module is allowed, and a value with blanks, =, ; or / needs quotes")
 			}
 			return m, nil
-		case name == (token{}):
+		case name == (jaasToken{}):
 			return m, errors.New("does not end with a semicolon; a value with / in it needs quotes")
 		}
 		equals, value := t.next(), t.next()
-		if name.sign != 0 || equals.sign != '=' || value.sign != 0 || value == (token{}) {
+		if name.punctuation != 0 || equals.punctuation != '=' || value.punctuation != 0 || value == (jaasToken{}) {
 			return m, errors.New("is no list of NAME=VALUE behind " + last + "; a value with blanks, =, ; or / needs quotes")
 		}
 		m.options[name.text] = value.text
-		if known := knownOption(name.text); known {
+		if known := isKnownOption(name.text); known {
 			last = "its " + name.text
 		}
 	}
 }
 
-// knownOption reports whether a name is surely one, and no part of a value.
-func knownOption(name string) bool {
+// isKnownOption reports whether name is a well-known option name, which is safe to print because it
+// is not a fragment of a value.
+func isKnownOption(name string) bool {
 	return name == "username" || name == "password" || name == "clientId" || name == "clientSecret" || name == "scope"
 }
 
-// A token is a word, which may be empty if it stood in quotes, or a sign. The zero token is the end.
-type token struct {
-	text  string
-	sign  rune // = or ;
-	given bool // it is a word
+// A jaasToken is a word or a punctuation character. A quoted word may be empty. The zero value
+// marks the end of the input.
+type jaasToken struct {
+	text        string
+	punctuation rune // '=' or ';'; 0 for a word
+	isWord      bool
 }
 
-// tokens are read from a text one by one.
-type tokens struct{ rest []rune }
+// A jaasTokenizer splits a JAAS configuration into tokens.
+type jaasTokenizer struct{ remaining []rune }
 
-func (t *tokens) next() token {
-	t.skip()
-	if len(t.rest) == 0 {
-		return token{}
+func (t *jaasTokenizer) next() jaasToken {
+	t.skipSpaceAndComments()
+	if len(t.remaining) == 0 {
+		return jaasToken{}
 	}
-	switch first := t.rest[0]; first {
+	switch first := t.remaining[0]; first {
 	case '=', ';':
-		t.rest = t.rest[1:]
-		return token{sign: first}
+		t.remaining = t.remaining[1:]
+		return jaasToken{punctuation: first}
 	case '"', '\'':
-		t.rest = t.rest[1:]
-		return token{text: t.quoted(first), given: true}
+		t.remaining = t.remaining[1:]
+		return jaasToken{text: t.readQuoted(first), isWord: true}
 	}
 	end := 0
-	for end < len(t.rest) && t.rest[end] > ' ' && !strings.ContainsRune(`=;"'/`, t.rest[end]) {
+	for end < len(t.remaining) && t.remaining[end] > ' ' && !strings.ContainsRune(`=;"'/`, t.remaining[end]) {
 		end++
 	}
-	word := string(t.rest[:end])
-	t.rest = t.rest[end:]
-	return token{text: word, given: true}
+	word := string(t.remaining[:end])
+	t.remaining = t.remaining[end:]
+	return jaasToken{text: word, isWord: true}
 }
 
-// skip goes on to what is neither blank nor comment. Any slash outside of quotes begins a comment, to the end of
-// the line or to a star with a slash.
-func (t *tokens) skip() {
-	for len(t.rest) > 0 {
-		text := string(t.rest)
+// skipSpaceAndComments advances to the next token. Any slash outside quotes starts a comment: /*
+// runs to */, and any other slash runs to the end of the line.
+func (t *jaasTokenizer) skipSpaceAndComments() {
+	for len(t.remaining) > 0 {
+		text := string(t.remaining)
 		switch {
-		case t.rest[0] <= ' ':
-			t.rest = t.rest[1:]
+		case t.remaining[0] <= ' ':
+			t.remaining = t.remaining[1:]
 		case strings.HasPrefix(text, "/*"):
 			_, after, _ := strings.Cut(text[2:], "*/")
-			t.rest = []rune(after)
-		case t.rest[0] == '/':
+			t.remaining = []rune(after)
+		case t.remaining[0] == '/':
 			end := strings.IndexAny(text, "\r\n")
 			if end < 0 {
 				end = len(text)
 			}
-			t.rest = []rune(text[end:])
+			t.remaining = []rune(text[end:])
 		default:
 			return
 		}
 	}
 }
 
-// quoted reads to the closing quote, or to the end of the line, with the escapes of C.
-func (t *tokens) quoted(quote rune) string {
+// readQuoted reads up to the closing quote or the end of the line, and resolves C-style escapes.
+func (t *jaasTokenizer) readQuoted(quote rune) string {
 	var out strings.Builder
-	for len(t.rest) > 0 && t.rest[0] != '\n' && t.rest[0] != '\r' {
-		c := t.rest[0]
-		t.rest = t.rest[1:]
+	for len(t.remaining) > 0 && t.remaining[0] != '\n' && t.remaining[0] != '\r' {
+		c := t.remaining[0]
+		t.remaining = t.remaining[1:]
 		if c == quote {
 			break
 		}
-		if c == '\\' && len(t.rest) > 0 {
-			c = t.escaped()
+		if c == '\\' && len(t.remaining) > 0 {
+			c = t.readEscape()
 		}
 		out.WriteRune(c)
 	}
 	return out.String()
 }
 
-// escaped reads what follows a backslash: a letter for a control character, up to three octal digits, or the
-// character itself.
-func (t *tokens) escaped() rune {
-	c := t.rest[0]
-	t.rest = t.rest[1:]
+// readEscape decodes what follows a backslash: a letter for a control character, up to three octal
+// digits, or a literal character.
+func (t *jaasTokenizer) readEscape() rune {
+	c := t.remaining[0]
+	t.remaining = t.remaining[1:]
 	if at := strings.IndexRune("abfnrtv", c); at >= 0 {
 		return rune("\a\b\f\n\r\t\v"[at])
 	}
 	if c < '0' || c > '7' {
 		return c
 	}
-	most := 1
+	digitsLeft := 1
 	if c <= '3' {
-		most = 2
+		digitsLeft = 2
 	}
 	code := c - '0'
-	for ; most > 0 && len(t.rest) > 0 && t.rest[0] >= '0' && t.rest[0] <= '7'; most-- {
-		code = code*8 + t.rest[0] - '0'
-		t.rest = t.rest[1:]
+	for ; digitsLeft > 0 && len(t.remaining) > 0 && t.remaining[0] >= '0' && t.remaining[0] <= '7'; digitsLeft-- {
+		code = code*8 + t.remaining[0] - '0'
+		t.remaining = t.remaining[1:]
 	}
 	return code
 }

@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// TestModule: a login module is read as Kafka 4.3.1 reads it, which was asked for each of these.
-func TestModule(t *testing.T) {
+// TestParseLoginModuleMatchesKafka checks JAAS parsing against results obtained from Kafka 4.3.1
+// for each input.
+func TestParseLoginModuleMatchesKafka(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, want string }{
 		{`org.apache.kafka.PlainLoginModule required username="alice" password="a b=c;d/e";`, `org.apache.kafka.PlainLoginModule map[password:a b=c;d/e username:alice]`},
@@ -24,7 +25,7 @@ func TestModule(t *testing.T) {
 		{``, ``},
 		{`;`, ``},
 	} {
-		m, err := readModule(c.text)
+		m, err := parseLoginModule(c.text)
 		if got := fmt.Sprint(m.class, " ", m.options); c.want == "" && err == nil || c.want != "" && (err != nil || got != c.want) {
 			t.Errorf("%s: %s, %v; want %s", c.text, got, err, c.want)
 		}

@@ -17,20 +17,20 @@ import (
 // `keytool -importcert` added the CA certificate before `keytool -importkeystore` added the key.
 func TestClientKeysFromOpenSSLAndKeytool(t *testing.T) {
 	t.Parallel()
-	clientCA := must[store](t)(readPEM(string(must[[]byte](t)(os.ReadFile("testdata/ca.pem"))), nil)).trusted[0]
-	brokerCA := logintest.New(t)
-	port := greeter(t, &logintest.Authority{Issued: logintest.Issued{Certificate: clientCA}}, brokerCA.Issue("broker", "127.0.0.1"))
-	trust := "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=" + logintest.File(t, "ca.pem", []byte(brokerCA.CertificatePEM()))
+	clientCA := must[certStore](t)(readPEM(string(must[[]byte](t)(os.ReadFile("testdata/ca.pem"))), nil)).trusted[0]
+	brokerCA := logintest.NewAuthority(t)
+	port := startHelloServer(t, &logintest.Authority{KeyPair: logintest.KeyPair{Certificate: clientCA}}, brokerCA.Issue("broker", "127.0.0.1"))
+	trust := "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(brokerCA.CertificatePEM()))
 	for _, c := range []struct{ file, kind, password, problem string }{
-		{"client-sha1-3des.pem", "PEM", "ssl.key.password=" + secret, ""},
-		{"client-md5-des.pem", "PEM", "ssl.key.password=" + secret, ""},
-		{"ca-first.p12", "PKCS12", "ssl.keystore.password=" + secret, ""},
-		{"client-sha1-3des.pem", "PEM", "ssl.key.password=" + secret + "x", "ssl.key.password is wrong"},
-		{"client-sha1-rc2-40.pem", "PEM", "ssl.key.password=" + secret, "encrypted with an unsupported scheme"},
+		{"client-sha1-3des.pem", "PEM", "ssl.key.password=" + testSecret, ""},
+		{"client-md5-des.pem", "PEM", "ssl.key.password=" + testSecret, ""},
+		{"ca-first.p12", "PKCS12", "ssl.keystore.password=" + testSecret, ""},
+		{"client-sha1-3des.pem", "PEM", "ssl.key.password=" + testSecret + "x", "ssl.key.password is wrong"},
+		{"client-sha1-rc2-40.pem", "PEM", "ssl.key.password=" + testSecret, "encrypted with an unsupported scheme"},
 	} {
-		l, err := read(t, trust, "ssl.keystore.type="+c.kind, "ssl.keystore.location=testdata/"+c.file, c.password)
+		l, err := readProperties(t, trust, "ssl.keystore.type="+c.kind, "ssl.keystore.location=testdata/"+c.file, c.password)
 		if err == nil {
-			err = greeted(t, l, "127.0.0.1:"+port)
+			err = dialAndExpectHello(t, l, "127.0.0.1:"+port)
 		}
 		if (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
 			t.Errorf("%s: got %v, want %q", c.file, err, c.problem)
@@ -38,25 +38,25 @@ func TestClientKeysFromOpenSSLAndKeytool(t *testing.T) {
 	}
 }
 
-// TestOneFileAsKeystoreAndTruststore checks that loading a truststore does not open its keys.
+// TestOneFileAsKeystoreAndTruststore checks that loading a truststore does not decrypt its keys.
 func TestOneFileAsKeystoreAndTruststore(t *testing.T) {
 	t.Parallel()
-	ca := logintest.New(t)
+	ca := logintest.NewAuthority(t)
 	client := ca.Issue("client")
-	port := greeter(t, ca, ca.Issue("broker", "127.0.0.1"))
-	both := logintest.File(t, "both.jks", jks(t, func(k keystore.KeyStore) error {
+	port := startHelloServer(t, ca, ca.Issue("broker", "127.0.0.1"))
+	both := logintest.WriteTempFile(t, "both.jks", buildJKS(t, func(k keystore.KeyStore) error {
 		if err := k.SetTrustedCertificateEntry("ca", keystore.TrustedCertificateEntry{Certificate: keystore.Certificate{Type: "X.509", Content: ca.Certificate.Raw}}); err != nil {
 			return err
 		}
 		chain := []keystore.Certificate{{Type: "X.509", Content: client.Certificate.Raw}}
-		return k.SetPrivateKeyEntry("client", keystore.PrivateKeyEntry{PrivateKey: client.KeyDER(t), CertificateChain: chain}, []byte(secret+"-key"))
+		return k.SetPrivateKeyEntry("client", keystore.PrivateKeyEntry{PrivateKey: client.KeyDER(t), CertificateChain: chain}, []byte(testSecret+"-key"))
 	}))
-	l := must[Login](t)(read(t, "security.protocol=SSL", "ssl.key.password="+secret+"-key",
-		"ssl.truststore.location="+both, "ssl.truststore.password="+secret, "ssl.keystore.location="+both, "ssl.keystore.password="+secret))
-	if err := greeted(t, l, "127.0.0.1:"+port); err != nil {
+	l := must[Login](t)(readProperties(t, "security.protocol=SSL", "ssl.key.password="+testSecret+"-key",
+		"ssl.truststore.location="+both, "ssl.truststore.password="+testSecret, "ssl.keystore.location="+both, "ssl.keystore.password="+testSecret))
+	if err := dialAndExpectHello(t, l, "127.0.0.1:"+port); err != nil {
 		t.Error(err)
 	}
-	if _, err := read(t, "security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.location=testdata/client-sha1-3des.pem"); err != nil {
+	if _, err := readProperties(t, "security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.location=testdata/client-sha1-3des.pem"); err != nil {
 		t.Errorf("a PEM truststore that also contains an encrypted key: %v", err)
 	}
 }
@@ -70,8 +70,8 @@ func TestObsoleteProtocolsAreSkipped(t *testing.T) {
 		"TLSv1.1,TLSv1":         nil,
 		"TLSv1.2,TLS13,TLS14":   nil,
 	} {
-		f, config := &file{values: map[string]string{"ssl.enabled.protocols": protocols}}, &tls.Config{}
-		f.versions(config)
+		f, config := &propertiesFile{values: map[string]string{"ssl.enabled.protocols": protocols}}, &tls.Config{}
+		f.setTLSVersions(config)
 		if got := []uint16{config.MinVersion, config.MaxVersion}; want == nil && len(f.problems) != 1 || want != nil && (len(f.problems) > 0 || !slices.Equal(got, want)) {
 			t.Errorf("%s: versions %x and problems %v, want %x", protocols, got, f.problems, want)
 		}

@@ -1,7 +1,7 @@
-// Package login logs in to a Kafka cluster as Kafka's own tools do: from the client.properties that they
-// take with --command-config.
+// Package login connects and authenticates to a Kafka cluster in the same way as Kafka's own tools,
+// using the client.properties file that they accept with --command-config.
 //
-// No error of this package has a password, a key or a token in it, nor a part of one.
+// Errors from this package never contain a password, key or token, or any part of one.
 package login
 
 import (
@@ -17,36 +17,37 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 )
 
-// patience is how long a broker may take to accept a connection and to agree on TLS.
-const patience = 10 * time.Second
+// dialTimeout is how long a broker may take to accept a connection and complete the TLS handshake.
+const dialTimeout = 10 * time.Second
 
-// A Login is how clients connect to brokers. The zero Login is a plain connection without a name.
+// A Login holds the TLS and SASL configuration for connecting to brokers. The zero Login uses
+// plaintext without authentication.
 type Login struct {
-	protocol  string         // as Kafka calls it; "" is PLAINTEXT too
-	tls       *tls.Config    // nil: without TLS
-	trust     trust          // whom it believes, with TLS
-	mechanism sasl.Mechanism // nil: nobody logs in
+	protocol  string         // security.protocol; "" means PLAINTEXT
+	tls       *tls.Config    // nil without TLS
+	verifier  certVerifier   // checks broker certificates when TLS is used
+	mechanism sasl.Mechanism // nil without SASL
 }
 
-// Read reads what a client.properties called name says. Files that it names are read by open. The error
-// lists all that is wrong, each with its line.
+// Read parses the contents of a client.properties file. name appears in error messages, and open
+// reads the files that the properties refer to. The error lists every problem with its line number.
 func Read(name string, source []byte, open func(path string) ([]byte, error)) (Login, error) {
-	f, err := parseFile(name, source, open)
+	f, err := parseProperties(name, source, open)
 	if err != nil {
 		return Login{}, err
 	}
 	var l Login
-	l.protocol = f.oneOf("security.protocol", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
+	l.protocol = f.enumValue("security.protocol", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
 	if l.protocol == "SSL" || l.protocol == "SASL_SSL" {
-		l.tls, l.trust = f.tls()
+		l.tls, l.verifier = f.tlsConfig()
 	}
 	if l.protocol == "SASL_PLAINTEXT" || l.protocol == "SASL_SSL" {
-		l.mechanism = f.mechanism()
+		l.mechanism = f.saslMechanism()
 	}
 	return l, f.err()
 }
 
-// Options are what a client of kgo needs to log in.
+// Options returns the kgo options that a client needs to connect and authenticate.
 func (l *Login) Options() []kgo.Opt {
 	options := []kgo.Opt{kgo.Dialer(l.Dial)}
 	if l.mechanism != nil {
@@ -55,15 +56,16 @@ func (l *Login) Options() []kgo.Opt {
 	return options
 }
 
-// Protocol is the security.protocol.
+// Protocol returns the security.protocol.
 func (l *Login) Protocol() string { return cmp.Or(l.protocol, "PLAINTEXT") }
 
-// errPlain is a listener without TLS, which ends a connection that begins with it.
-var errPlain = errors.New("the connection was closed instead of agreeing on TLS")
+// errPlaintextListener indicates that the broker closed the connection during the TLS handshake, as
+// a listener without TLS does.
+var errPlaintextListener = errors.New("the connection was closed instead of agreeing on TLS")
 
-// Dial connects to a broker, and agrees on TLS with it.
+// Dial connects to a broker and, if TLS is configured, performs the handshake.
 func (l *Login) Dial(ctx context.Context, network, address string) (net.Conn, error) {
-	ctx, stop := context.WithTimeout(ctx, patience)
+	ctx, stop := context.WithTimeout(ctx, dialTimeout)
 	defer stop()
 	var dialer net.Dialer
 	conn, err := dialer.DialContext(ctx, network, address)
@@ -76,14 +78,14 @@ func (l *Login) Dial(ctx context.Context, network, address string) (net.Conn, er
 	}
 	config := l.tls.Clone()
 	config.ServerName = host
-	config.VerifyConnection = func(state tls.ConnectionState) error { return l.trust.verify(state.PeerCertificates, host) }
-	secured := tls.Client(conn, config)
-	if err := secured.HandshakeContext(ctx); err != nil {
-		_ = conn.Close() // it is of no use
+	config.VerifyConnection = func(state tls.ConnectionState) error { return l.verifier.verify(state.PeerCertificates, host) }
+	tlsConn := tls.Client(conn, config)
+	if err := tlsConn.HandshakeContext(ctx); err != nil {
+		_ = conn.Close() // the handshake error is the one to report
 		if errors.Is(err, io.EOF) {
-			err = errPlain
+			err = errPlaintextListener
 		}
 		return nil, err
 	}
-	return secured, nil
+	return tlsConn, nil
 }

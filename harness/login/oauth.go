@@ -15,136 +15,138 @@ import (
 	"time"
 )
 
-// renewed is how old a token may be before another connection gets a new one.
-const renewed = time.Minute
+// tokenCacheTTL is how long an OAuth token is reused for new connections.
+const tokenCacheTTL = time.Minute
 
-// A fetcher gets a token.
-type fetcher func(context.Context) (string, error)
+// A tokenSource returns an OAuth bearer token.
+type tokenSource func(context.Context) (string, error)
 
-// token is where tokens come from: a file or an endpoint, as sasl.oauthbearer.token.endpoint.url says, or
-// else from claims that nobody has signed, which brokers take that are set up for trials.
-func (f *file) token(options map[string]string) fetcher {
+// newTokenSource returns a source that reads tokens from the file or HTTP endpoint in
+// sasl.oauthbearer.token.endpoint.url. Without that setting it creates unsigned tokens, which only
+// brokers configured for testing accept.
+func (f *propertiesFile) newTokenSource(options map[string]string) tokenSource {
 	const setting = "sasl.oauthbearer.token.endpoint.url"
 	if f.values[setting] == "" {
-		return f.unsigned(options)
+		return f.unsecuredTokenSource(options)
 	}
-	from, err := url.Parse(f.values[setting])
+	tokenURL, err := url.Parse(f.values[setting])
 	switch {
-	case err == nil && from.Scheme == "file":
-		token := strings.TrimSpace(string(f.read(setting, from.Path)))
+	case err == nil && tokenURL.Scheme == "file":
+		token := strings.TrimSpace(string(f.readFile(setting, tokenURL.Path)))
 		return func(context.Context) (string, error) { return token, nil }
-	case err != nil || from.Host == "" || from.Scheme != "https" && from.Scheme != "http":
-		f.problem(setting, "is no URL that begins with https://, http:// or file://")
+	case err != nil || tokenURL.Host == "" || tokenURL.Scheme != "https" && tokenURL.Scheme != "http":
+		f.addProblem(setting, "is no URL that begins with https://, http:// or file://")
 		return nil
 	}
-	return once(f.endpoint(from, options))
+	return cachedTokenSource(f.endpointTokenSource(tokenURL, options))
 }
 
-// first is a setting's value, or else that of an option.
-func (f *file) first(setting string, options map[string]string, option string) string {
+// settingOrOption returns the value of a setting or, if that is empty, the value of a JAAS option.
+func (f *propertiesFile) settingOrOption(setting string, options map[string]string, option string) string {
 	if value := f.values[setting]; value != "" {
 		return value
 	}
 	return options[option]
 }
 
-// endpoint asks for tokens with the credentials of a client (RFC 6749, 4.4).
-func (f *file) endpoint(at *url.URL, options map[string]string) fetcher {
-	id := f.first("sasl.oauthbearer.client.credentials.client.id", options, "clientId")
-	secret := f.first("sasl.oauthbearer.client.credentials.client.secret", options, "clientSecret")
+// endpointTokenSource returns a source that requests tokens with the client credentials grant (RFC
+// 6749, 4.4).
+func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[string]string) tokenSource {
+	id := f.settingOrOption("sasl.oauthbearer.client.credentials.client.id", options, "clientId")
+	secret := f.settingOrOption("sasl.oauthbearer.client.credentials.client.secret", options, "clientSecret")
 	if id == "" || secret == "" {
-		f.problem(jaasConfig, `has no clientId="…" with clientSecret="…"`)
+		f.addProblem(jaasConfigKey, `has no clientId="…" with clientSecret="…"`)
 	}
 	if f.values["sasl.oauthbearer.header.urlencode"] == "true" {
 		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
 	}
 	form := url.Values{"grant_type": {"client_credentials"}}
-	if scope := f.first("sasl.oauthbearer.scope", options, "scope"); scope != "" {
+	if scope := f.settingOrOption("sasl.oauthbearer.scope", options, "scope"); scope != "" {
 		form.Set("scope", scope)
 	}
-	client := &http.Client{Timeout: patience, CheckRedirect: func(*http.Request, []*http.Request) error {
+	client := &http.Client{Timeout: dialTimeout, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return errors.New("it sends the credentials elsewhere")
 	}}
 	for option := range options {
-		if strings.HasPrefix(option, "ssl.") { // the endpoint has a TLS of its own
-			f.problem(jaasConfig, "has options of TLS, which are not supported; this machine must trust the endpoint's certificate")
+		if strings.HasPrefix(option, "ssl.") { // ssl.* options would configure TLS for the token endpoint
+			f.addProblem(jaasConfigKey, "has options of TLS, which are not supported; this machine must trust the endpoint's certificate")
 			break
 		}
 	}
 	return func(ctx context.Context) (string, error) {
-		token, err := ask(ctx, client, at, id, secret, form)
+		token, err := requestToken(ctx, client, tokenURL, id, secret, form)
 		if err != nil {
-			return "", fmt.Errorf("no token from %s: %w", at.Host, err)
+			return "", fmt.Errorf("no token from %s: %w", tokenURL.Host, err)
 		}
 		return token, nil
 	}
 }
 
-func ask(ctx context.Context, client *http.Client, at *url.URL, id, secret string, form url.Values) (string, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, at.String(), strings.NewReader(form.Encode()))
+func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, id, secret string, form url.Values) (string, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, tokenURL.String(), strings.NewReader(form.Encode()))
 	if err != nil {
 		return "", errors.New("the URL cannot be asked")
 	}
 	request.SetBasicAuth(id, secret)
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	request.Header.Set("Accept", "application/json")
-	answer, err := client.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
-		if whole, is := errors.AsType[*url.Error](err); is { // it has the whole URL
-			err = whole.Err
+		if urlErr, ok := errors.AsType[*url.Error](err); ok { // unwrap, because url.Error prints the full URL
+			err = urlErr.Err
 		}
 		return "", err
 	}
-	defer func() { _ = answer.Body.Close() }() // it was only read
-	var told struct {
+	defer func() { _ = response.Body.Close() }() // nothing was written, so a close error is harmless
+	var body struct {
 		Token string `json:"access_token"`
 		Error string `json:"error"`
 	}
-	const most = 1 << 20
-	err = json.NewDecoder(io.LimitReader(answer.Body, most)).Decode(&told)
+	const maxBodyBytes = 1 << 20
+	err = json.NewDecoder(io.LimitReader(response.Body, maxBodyBytes)).Decode(&body)
 	switch {
-	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(told.Error): // as in invalid_client; other words may be anything
-		return "", fmt.Errorf("it says %s", told.Error)
-	case answer.StatusCode != http.StatusOK:
-		return "", fmt.Errorf("it answers %d", answer.StatusCode)
-	case err != nil || told.Token == "":
+	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(body.Error): // print only codes such as invalid_client; free text may hold secrets
+		return "", fmt.Errorf("it says %s", body.Error)
+	case response.StatusCode != http.StatusOK:
+		return "", fmt.Errorf("it answers %d", response.StatusCode)
+	case err != nil || body.Token == "":
 		return "", errors.New("its answer has no access_token")
 	}
-	return told.Token, nil
+	return body.Token, nil
 }
 
-// once keeps a token for the next connections.
-func once(fetch fetcher) fetcher {
+// cachedTokenSource wraps fetch so that a token is reused for tokenCacheTTL.
+func cachedTokenSource(fetch tokenSource) tokenSource {
 	var mutex sync.Mutex
-	var kept string
-	var at time.Time
+	var cached string
+	var fetchedAt time.Time
 	return func(ctx context.Context) (string, error) {
 		mutex.Lock()
 		defer mutex.Unlock()
-		if kept != "" && time.Since(at) < renewed {
-			return kept, nil
+		if cached != "" && time.Since(fetchedAt) < tokenCacheTTL {
+			return cached, nil
 		}
 		token, err := fetch(ctx)
 		if err == nil {
-			kept, at = token, time.Now()
+			cached, fetchedAt = token, time.Now()
 		}
 		return token, err
 	}
 }
 
-// unsigned makes a token of the claims in options, as Kafka does without a callback handler
-// (OAuthBearerUnsecuredLoginCallbackHandler.java).
-func (f *file) unsigned(options map[string]string) fetcher {
-	const begin = "unsecuredLoginStringClaim_"
-	if options[begin+"sub"] == "" {
-		f.problem(jaasConfig, `needs sasl.oauthbearer.token.endpoint.url beside it, or %ssub="…"`, begin)
+// unsecuredTokenSource returns a source of unsigned tokens built from the claims in options, as
+// Kafka does without a callback handler (OAuthBearerUnsecuredLoginCallbackHandler.java).
+func (f *propertiesFile) unsecuredTokenSource(options map[string]string) tokenSource {
+	const claimPrefix = "unsecuredLoginStringClaim_"
+	if options[claimPrefix+"sub"] == "" {
+		f.addProblem(jaasConfigKey, `needs sasl.oauthbearer.token.endpoint.url beside it, or %ssub="…"`, claimPrefix)
 		return nil
 	}
 	return func(context.Context) (string, error) {
 		now := time.Now()
 		claims := map[string]any{"iat": now.Unix(), "exp": now.Add(time.Hour).Unix()}
 		for name, value := range options {
-			if claim, is := strings.CutPrefix(name, begin); is {
+			if claim, ok := strings.CutPrefix(name, claimPrefix); ok {
 				claims[claim] = value
 			}
 		}

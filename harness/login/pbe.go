@@ -21,17 +21,17 @@ import (
 
 // Object identifiers of password-based encryption schemes.
 const (
-	oidPBES2          = "1.2.840.113549.1.5.13"   // RFC 8018
-	oidMD5WithDES     = "1.2.840.113549.1.5.3"    // RFC 8018; openssl pkcs8 -v1 PBE-MD5-DES
-	oidSHA1WithTriple = "1.2.840.113549.1.12.1.3" // RFC 7292; openssl pkcs8 -v1 PBE-SHA1-3DES
+	oidPBES2             = "1.2.840.113549.1.5.13"   // PBES2, defined in RFC 8018
+	oidMD5WithDES        = "1.2.840.113549.1.5.3"    // RFC 8018; openssl pkcs8 -v1 PBE-MD5-DES
+	oidSHA1WithTripleDES = "1.2.840.113549.1.12.1.3" // RFC 7292; openssl pkcs8 -v1 PBE-SHA1-3DES
 )
 
-// maxIterations keeps a damaged key from taking minutes to open. OpenSSL uses 2,048 iterations.
+// maxIterations keeps a corrupt key from taking minutes to decrypt. OpenSSL uses 2,048 iterations.
 const maxIterations = 5_000_000
 
 var errKeyPassword = errors.New("has a key that cannot be opened: ssl.key.password is wrong, or the key is not PKCS#8")
 
-// decryptKey opens a PKCS#8 EncryptedPrivateKeyInfo.
+// decryptKey decrypts a PKCS#8 EncryptedPrivateKeyInfo.
 func decryptKey(der []byte, password string) (crypto.PrivateKey, error) {
 	var info struct {
 		Scheme pkix.AlgorithmIdentifier
@@ -45,7 +45,7 @@ func decryptKey(der []byte, password string) (crypto.PrivateKey, error) {
 	switch scheme := info.Scheme.Algorithm.String(); scheme {
 	case oidPBES2:
 		key, err = pkcs8.ParsePKCS8PrivateKey(der, []byte(password))
-	case oidMD5WithDES, oidSHA1WithTriple:
+	case oidMD5WithDES, oidSHA1WithTripleDES:
 		key, err = decryptLegacyKey(info.Scheme, info.Data, password)
 	default:
 		return nil, fmt.Errorf("has a key that is encrypted with an unsupported scheme (%s); convert it with `openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES`", scheme)
@@ -56,7 +56,7 @@ func decryptKey(der []byte, password string) (crypto.PrivateKey, error) {
 	return key, nil
 }
 
-// decryptLegacyKey opens a key that is encrypted with DES or triple DES in CBC mode.
+// decryptLegacyKey decrypts a key that is encrypted with DES or triple DES in CBC mode.
 func decryptLegacyKey(scheme pkix.AlgorithmIdentifier, data []byte, password string) (crypto.PrivateKey, error) {
 	var p struct {
 		Salt       []byte

@@ -16,34 +16,35 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// A store is what a keystore or a truststore holds.
-type store struct {
-	trusted []*x509.Certificate
-	own     []tls.Certificate
+// A certStore holds the contents of a keystore or truststore.
+type certStore struct {
+	trusted  []*x509.Certificate
+	keyPairs []tls.Certificate
 }
 
-// readStore reads a store by what is in it: to Java a PKCS12 file is a JKS as well, and the other way round.
-// keyPassword is nil for a truststore, whose keys are not opened.
-func readStore(source []byte, password string, keyPassword *string) (store, error) {
+// readStore detects a store's format from its contents, because Java accepts a PKCS12 file declared
+// as JKS and vice versa. keyPassword is nil for a truststore, whose keys are not decrypted.
+func readStore(source []byte, password string, keyPassword *string) (certStore, error) {
 	switch {
 	case bytes.HasPrefix(source, []byte{0xfe, 0xed, 0xfe, 0xed}):
 		return readJKS(source, password, keyPassword)
-	case bytes.HasPrefix(source, []byte{0x30}): // an ASN.1 sequence
+	case bytes.HasPrefix(source, []byte{0x30}): // an ASN.1 sequence starts a PKCS12 file
 		return readPKCS12(source, password)
 	case bytes.Contains(source, []byte("-----BEGIN")):
-		return store{}, errors.New("is a PEM file, which Kafka's tools read with the type PEM")
+		return certStore{}, errors.New("is a PEM file, which Kafka's tools read with the type PEM")
 	}
-	return store{}, errors.New("is neither a JKS nor a PKCS12 file")
+	return certStore{}, errors.New("is neither a JKS nor a PKCS12 file")
 }
 
-// errPassword is one message for a store that cannot be opened.
-var errPassword = errors.New("cannot be opened: its password is wrong, or the file is damaged")
+// errStorePassword is the error for a store that cannot be opened, whether its password is wrong or
+// it is corrupt.
+var errStorePassword = errors.New("cannot be opened: its password is wrong, or the file is damaged")
 
-func readJKS(source []byte, password string, keyPassword *string) (s store, err error) {
+func readJKS(source []byte, password string, keyPassword *string) (s certStore, err error) {
 	all := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
-	// Without a password Java reads a truststore all the same, and does not check whether it is whole.
+	// Java reads a truststore even without a password, and skips the integrity check in that case.
 	if err := all.Load(bytes.NewReader(source), []byte(password)); err != nil && (password != "" || len(all.Aliases()) == 0) {
-		return s, errPassword
+		return s, errStorePassword
 	}
 	for _, alias := range all.Aliases() {
 		if err := s.addJKSEntry(all, alias, keyPassword); err != nil {
@@ -53,9 +54,9 @@ func readJKS(source []byte, password string, keyPassword *string) (s store, err 
 	return s, nil
 }
 
-// addJKSEntry adds a certificate or a key. If keyPassword is nil, it adds only the certificate of a
-// key, which Java trusts too.
-func (s *store) addJKSEntry(all keystore.KeyStore, alias string, keyPassword *string) error {
+// addJKSEntry adds a JKS entry, which is a certificate or a key. If keyPassword is nil, it adds
+// only a key's certificate, which Java also trusts.
+func (s *certStore) addJKSEntry(all keystore.KeyStore, alias string, keyPassword *string) error {
 	if entry, err := all.GetTrustedCertificateEntry(alias); err == nil {
 		s.trusted, err = appendCertificate(s.trusted, entry.Certificate.Content)
 		return err
@@ -82,7 +83,7 @@ func (s *store) addJKSEntry(all keystore.KeyStore, alias string, keyPassword *st
 	if err != nil {
 		return errors.New("has a key that is not supported")
 	}
-	s.own = append(s.own, owned(key, chain))
+	s.keyPairs = append(s.keyPairs, newKeyPair(key, chain))
 	return nil
 }
 
@@ -94,7 +95,7 @@ func appendCertificate(all []*x509.Certificate, der []byte) ([]*x509.Certificate
 	return append(all, c), nil
 }
 
-func owned(key crypto.PrivateKey, chain []*x509.Certificate) tls.Certificate {
+func newKeyPair(key crypto.PrivateKey, chain []*x509.Certificate) tls.Certificate {
 	c := tls.Certificate{PrivateKey: key}
 	for _, one := range chain {
 		c.Certificate = append(c.Certificate, one.Raw)
@@ -102,14 +103,15 @@ func owned(key crypto.PrivateKey, chain []*x509.Certificate) tls.Certificate {
 	return c
 }
 
-// readPKCS12 reads certificates that Java has marked as trusted, or a key with its certificates. Of those the
-// library does not say which are marked too: all count.
-func readPKCS12(source []byte, password string) (s store, err error) {
+// readPKCS12 reads either certificates that Java has marked as trusted, or a key with its
+// certificates. In the second case the library does not expose the trust marks, so all certificates
+// count as trusted.
+func readPKCS12(source []byte, password string) (s certStore, err error) {
 	if s.trusted, err = pkcs12.DecodeTrustStore(source, password); err == nil {
 		return s, nil
 	}
 	if errors.Is(err, pkcs12.ErrIncorrectPassword) {
-		return s, errPassword
+		return s, errStorePassword
 	}
 	key, first, others, err := pkcs12.DecodeChain(source, password)
 	if err != nil {
@@ -117,13 +119,14 @@ func readPKCS12(source []byte, password string) (s store, err error) {
 	}
 	s.trusted = append([]*x509.Certificate{first}, others...)
 	if chain := chainOf(key, s.trusted); chain != nil {
-		s.own = []tls.Certificate{owned(key, chain)}
+		s.keyPairs = []tls.Certificate{newKeyPair(key, chain)}
 	}
 	return s, nil
 }
 
 // chainOf returns the certificate of a key followed by its issuers, or nil if no certificate has
-// the key's public key. A PKCS12 file may list certificates in any order, and unrelated ones too.
+// the key's public key. A PKCS12 file may list certificates in any order and may include unrelated
+// ones.
 func chainOf(key crypto.PrivateKey, all []*x509.Certificate) (chain []*x509.Certificate) {
 	signer, canSign := key.(crypto.Signer)
 	next := slices.IndexFunc(all, func(c *x509.Certificate) bool {
@@ -141,9 +144,9 @@ func chainOf(key crypto.PrivateKey, all []*x509.Certificate) (chain []*x509.Cert
 	return chain
 }
 
-// readPEM reads certificates, and a key if there is one. All may stand in one line, as in a .properties file.
-// If keyPassword is nil, it skips keys.
-func readPEM(text string, keyPassword *string) (s store, err error) {
+// readPEM reads certificates and an optional private key. The text may be on a single line, as in a
+// .properties file. If keyPassword is nil, keys are skipped.
+func readPEM(text string, keyPassword *string) (s certStore, err error) {
 	var key crypto.PrivateKey
 	for _, block := range regexp.MustCompile(`-+BEGIN ([A-Z0-9 ]+)-+([^-]*)-+END`).FindAllStringSubmatch(text, -1) {
 		der, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(block[2]), ""))
@@ -166,7 +169,7 @@ func readPEM(text string, keyPassword *string) (s store, err error) {
 		}
 	}
 	if key != nil && len(s.trusted) > 0 {
-		s.own = []tls.Certificate{owned(key, s.trusted)}
+		s.keyPairs = []tls.Certificate{newKeyPair(key, s.trusted)}
 	}
 	return s, nil
 }

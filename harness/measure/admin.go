@@ -14,15 +14,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// adminTimeout is how long one question to the cluster may take, with repeats.
+// adminTimeout limits the duration of one admin request, including retries.
 const adminTimeout = 5 * time.Second
 
-// An admin asks a cluster about itself and creates what a scenario needs.
+// An admin queries a cluster's state and creates the topics and quotas that a scenario needs.
 type admin struct {
-	spec   *scenario.Spec
-	round  int // which repetition it is for, 1..
-	client *kgo.Client
-	kadm   *kadm.Client
+	spec             *scenario.Spec
+	repetitionNumber int // current repetition, starting at 1
+	client           *kgo.Client
+	kadm             *kadm.Client
 }
 
 func newAdmin(spec *scenario.Spec, seeds []string) (*admin, error) {
@@ -40,33 +40,33 @@ func newAdmin(spec *scenario.Spec, seeds []string) (*admin, error) {
 
 func (a *admin) close() { a.client.Close() }
 
-// groupID is what a group is called in this repetition. Which broker coordinates it
-// hangs on its name, and would else be the same in all repetitions of a cluster's life.
+// groupID returns a consumer group's ID in the current repetition. The ID determines the group's
+// coordinator, so it includes the repetition number to vary the coordinator between repetitions.
 func (a *admin) groupID(group int) string {
-	return fmt.Sprintf("%s-%d", a.spec.Groups[group].Name, a.round)
+	return fmt.Sprintf("%s-%d", a.spec.Groups[group].Name, a.repetitionNumber)
 }
 
-// createTopics makes the scenario's topics, with its placement where it names one
-// and Kafka's own elsewhere, and waits until each partition is led and in sync.
+// createTopics creates the scenario's topics and waits until every partition has a leader and a
+// full ISR. Kafka places the replicas unless the scenario specifies an assignment.
 func (a *admin) createTopics(ctx context.Context) error {
 	request := kmsg.NewPtrCreateTopicsRequest()
 	request.TimeoutMillis = int32(adminTimeout.Milliseconds())
 	for i := range a.spec.Topics {
-		request.Topics = append(request.Topics, topicRequest(founded(&a.spec.Clusters[0], a.spec.Topics[i])))
+		request.Topics = append(request.Topics, topicRequest(placeOnInitialBrokers(&a.spec.Clusters[0], a.spec.Topics[i])))
 	}
-	answer, err := request.RequestWith(ctx, a.client)
+	response, err := request.RequestWith(ctx, a.client)
 	if err != nil {
 		return fmt.Errorf("create topics: %w", err)
 	}
-	for _, t := range answer.Topics {
-		if err := kerrOf(t.ErrorCode, t.ErrorMessage); err != nil {
+	for _, t := range response.Topics {
+		if err := responseError(t.ErrorCode, t.ErrorMessage); err != nil {
 			return fmt.Errorf("create topic %s: %w", t.Topic, err)
 		}
 	}
-	return a.inSync(ctx, 30*time.Second)
+	return a.waitForFullISR(ctx, 30*time.Second)
 }
 
-// topicRequest is how Kafka is asked for a topic.
+// topicRequest returns the CreateTopics request entry for t.
 func topicRequest(t *scenario.Topic) kmsg.CreateTopicsRequestTopic {
 	r := kmsg.NewCreateTopicsRequestTopic()
 	r.Topic = t.Name
@@ -74,32 +74,32 @@ func topicRequest(t *scenario.Topic) kmsg.CreateTopicsRequestTopic {
 	if t.Assignment != nil {
 		r.NumPartitions, r.ReplicationFactor = -1, -1
 		for p, replicas := range t.Assignment {
-			one := kmsg.NewCreateTopicsRequestTopicReplicaAssignment()
-			one.Partition = int32(p)
+			item := kmsg.NewCreateTopicsRequestTopicReplicaAssignment()
+			item.Partition = int32(p)
 			for _, b := range replicas {
-				one.Replicas = append(one.Replicas, int32(b))
+				item.Replicas = append(item.Replicas, int32(b))
 			}
-			r.ReplicaAssignment = append(r.ReplicaAssignment, one)
+			r.ReplicaAssignment = append(r.ReplicaAssignment, item)
 		}
 	}
 	for _, s := range t.Settings {
-		one := kmsg.NewCreateTopicsRequestTopicConfig()
-		one.Name, one.Value = s.Name, new(s.Value)
-		r.Configs = append(r.Configs, one)
+		item := kmsg.NewCreateTopicsRequestTopicConfig()
+		item.Name, item.Value = s.Name, new(s.Value)
+		r.Configs = append(r.Configs, item)
 	}
 	return r
 }
 
-// inSync waits until every partition of the scenario has a leader and all its
-// replicas in the ISR.
-func (a *admin) inSync(ctx context.Context, most time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, most)
+// waitForFullISR waits until every partition of the scenario has a leader and all its replicas in
+// the ISR.
+func (a *admin) waitForFullISR(ctx context.Context, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	last := errors.New("nothing was heard from the cluster")
 	for {
 		details, err := a.kadm.ListTopics(ctx, a.topicNames()...)
 		if err == nil {
-			if last = a.lagging(details); last == nil {
+			if last = a.checkFullISR(details); last == nil {
 				return nil
 			}
 		} else if ctx.Err() == nil {
@@ -107,14 +107,15 @@ func (a *admin) inSync(ctx context.Context, most time.Duration) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("partitions were not in sync after %s: %w", most, last)
+			return fmt.Errorf("partitions were not in sync after %s: %w", timeout, last)
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
 
-// lagging says which partition is not in sync.
-func (a *admin) lagging(details kadm.TopicDetails) error {
+// checkFullISR returns an error naming the first partition that is missing, has no leader or is
+// under-replicated.
+func (a *admin) checkFullISR(details kadm.TopicDetails) error {
 	for i := range a.spec.Topics {
 		t := &a.spec.Topics[i]
 		d := details[t.Name]
@@ -137,15 +138,15 @@ func (a *admin) topicNames() (names []string) {
 	return names
 }
 
-// leader is who leads a partition now, 0 for nobody, and its replicas.
-func (a *admin) leader(ctx context.Context, topic, partition int) (int, []int, error) {
+// leaderAndReplicas returns a partition's current leader (0 if it has none) and its replicas.
+func (a *admin) leaderAndReplicas(ctx context.Context, topic, partition int) (int, []int, error) {
 	name := a.spec.Topics[topic].Name
 	details, err := a.kadm.ListTopics(ctx, name)
 	if err != nil {
 		return 0, nil, fmt.Errorf("ask for the leader of %s-%d: %w", name, partition, err)
 	}
-	p, known := details[name].Partitions[int32(partition)]
-	if !known {
+	p, found := details[name].Partitions[int32(partition)]
+	if !found {
 		return 0, nil, fmt.Errorf("the cluster does not know %s-%d", name, partition)
 	}
 	replicas := make([]int, len(p.Replicas))
@@ -155,21 +156,21 @@ func (a *admin) leader(ctx context.Context, topic, partition int) (int, []int, e
 	return max(0, int(p.Leader)), replicas, nil
 }
 
-// activeController is the leader of the metadata quorum, 0 when there is none.
+// activeController returns the leader of the metadata quorum, or 0 if there is none.
 func (a *admin) activeController(ctx context.Context) (int, error) {
 	request := kmsg.NewPtrDescribeQuorumRequest()
 	topic := kmsg.NewDescribeQuorumRequestTopic()
 	topic.Topic = "__cluster_metadata"
 	topic.Partitions = append(topic.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
 	request.Topics = append(request.Topics, topic)
-	answer, err := request.RequestWith(ctx, a.client)
+	response, err := request.RequestWith(ctx, a.client)
 	if err != nil {
 		return 0, fmt.Errorf("ask for the active controller: %w", err)
 	}
-	if err := kerrOf(answer.ErrorCode, answer.ErrorMessage); err != nil {
+	if err := responseError(response.ErrorCode, response.ErrorMessage); err != nil {
 		return 0, fmt.Errorf("ask for the active controller: %w", err)
 	}
-	for _, t := range answer.Topics {
+	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
 			return max(0, int(p.LeaderID)), nil
 		}
@@ -177,16 +178,16 @@ func (a *admin) activeController(ctx context.Context) (int, error) {
 	return 0, nil
 }
 
-// serving reports whether a broker is registered and unfenced. The question goes
-// out each time: kgo and kadm answer one for the brokers from what they last heard.
-func (a *admin) serving(ctx context.Context, node int) (bool, error) {
+// isBrokerServing reports whether a broker is registered and unfenced. It sends a raw metadata
+// request each time because kgo and kadm answer broker queries from their cache.
+func (a *admin) isBrokerServing(ctx context.Context, node int) (bool, error) {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{}
-	answer, err := request.RequestWith(ctx, a.client)
+	response, err := request.RequestWith(ctx, a.client)
 	if err != nil {
 		return false, err
 	}
-	for _, b := range answer.Brokers {
+	for _, b := range response.Brokers {
 		if int(b.NodeID) == node {
 			return true, nil
 		}
@@ -194,22 +195,22 @@ func (a *admin) serving(ctx context.Context, node int) (bool, error) {
 	return false, nil
 }
 
-// setTopic gives a topic other settings.
-func (a *admin) setTopic(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
+// alterTopicConfig changes a topic's configuration and returns the time of the change.
+func (a *admin) alterTopicConfig(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
 	name := a.spec.Topics[topic].Name
 	var changes []kadm.AlterConfig
 	for _, v := range values {
 		changes = append(changes, kadm.AlterConfig{Name: v.Name, Value: new(v.Value)})
 	}
-	if err := failureOf(a.kadm.AlterTopicConfigs(ctx, changes, name)); err != nil {
+	if err := alterConfigsError(a.kadm.AlterTopicConfigs(ctx, changes, name)); err != nil {
 		return time.Time{}, fmt.Errorf("change the settings of topic %s: %w", name, err)
 	}
 	return time.Now(), nil
 }
 
-// kerrOf is the error of an answer, with the broker's own words.
-func kerrOf(code int16, message *string) error {
-	err := kerrFor(code)
+// responseError converts a response's error code and optional broker message into an error.
+func responseError(code int16, message *string) error {
+	err := errorForCode(code)
 	if err != nil && message != nil && strings.TrimSpace(*message) != "" {
 		return fmt.Errorf("%w: %s", err, *message)
 	}

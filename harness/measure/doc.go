@@ -1,18 +1,17 @@
-// Package measure runs a scenario on real Kafka in containers and observes what the simulator
-// predicts: the same metrics, the same ledger, from every record's own id.
+// Package measure runs a scenario on real Kafka in containers and measures the metrics that the
+// simulator predicts. Every record has a unique ID, so the same per-record ledger can be built.
 //
-//	spec ─ cluster.Start ─ warm-up ─ clients (processes of their own) ─ faults at their times ─ drain
-//	         │                          │ journals: every record by its own id        │
-//	         └ metadata log ────────────┴─ final logs read back whole ────────────────┴─ account ─> result.Set
+// A measurement starts and warms up a cluster, starts each client as a separate process, injects
+// the faults on schedule and waits for the load to drain. It then collects the client journals, the
+// complete partition logs and the metadata log. The pure function ledger.Analyze turns these
+// observations into a result.Replication, the same type that the batch model produces, so reports
+// treat measured and simulated results alike.
 //
-// What is observed goes through one pure function, account.Account, into the same
-// result.Replication that the batch plane makes; from there on nobody asks where a number came
-// from.
-//
-//   - Each client writes every entry to its journal with one write(2), so that a killed one has
-//     told everything it did.
-//   - Elections, ISR changes and fencings are read from the controllers' metadata log, with the
-//     controller's own times.
-//   - A group's autoscaler is the model's own (scaler.go); it starts and stops client processes.
-//   - One measurement at a time runs on a machine (cluster.Exclusive).
+//   - Each client appends every journal entry with a single write(2), so the journal of a killed
+//     client is complete.
+//   - Leader elections, ISR changes and broker fencings are read from the controllers' metadata
+//     log, with the controller's timestamps.
+//   - Consumer groups use the simulator's own autoscaler logic (scaler.go), which here starts and
+//     stops client processes.
+//   - Only one measurement runs on a machine at a time (cluster.AcquireMachineLock).
 package measure

@@ -17,75 +17,75 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Options are the choices of a measurement that are not part of the scenario.
+// Options holds the settings of a measurement that are not part of the scenario.
 type Options struct {
 	Engine      *engine.Engine
 	Image       image.Image
-	Repetitions int      // at least 1
-	Again       int      // how many more there may be in place of those that something else disturbed
-	Seed        uint64   // of arrivals, keys and processing times
-	Command     []string // that runs a client process when a plan's file is added
-	Version     string   // of this program, for the result
-	Keep        string   // directory for what was observed raw; "" keeps nothing
+	Repetitions int      // must be at least 1
+	MaxRetries  int      // total number of reruns allowed for repetitions with outside interference
+	Seed        uint64   // seeds arrivals, keys and processing times
+	Command     []string // command that runs a client process; the path of its plan file is appended
+	Version     string   // kafkasim version to record in the result
+	RawDataDir  string   // directory in which to save raw observations; "" saves nothing
 	Grid        result.Grid
-	Log         io.Writer // a line for each step; may be nil
-	// Cluster runs already and is left running; the scenario's topics are made anew in it. nil: one is started.
+	Log         io.Writer // receives one progress line per step; may be nil
+	// Cluster is a running cluster to use and leave running. The scenario's topics are recreated in
+	// it. If Cluster is nil, a new cluster is started.
 	Cluster *cluster.Cluster
 
-	// Java is a scenario that Healthy runs too, on the same cluster, if this is not nil: its Java
-	// clients tell what a request costs them.
-	Java *scenario.Spec
+	// JavaSpec, if not nil, is a second scenario that MeasureHealthy runs on the same cluster to
+	// measure the CPU time per request of Java clients.
+	JavaSpec *scenario.Spec
 
-	warmsItself bool // the scenario does, with all the load that it is measured at
+	specIncludesWarmup bool // the scenario has its own warm-up at full load, so skip the generic one
 }
 
-// plane is what a measured Set names as its data plane.
-const plane = "kafka"
+// dataPlaneName is the value of Header.Plane in results measured on real Kafka.
+const dataPlaneName = "kafka"
 
-// A Refusal is a scenario that cannot be run on real Kafka here. It is no fault of
-// the scenario.
-type Refusal struct{ Words []string }
+// An UnsupportedError reports that a valid scenario uses features that the harness cannot run on
+// real Kafka.
+type UnsupportedError struct{ Reasons []string }
 
-// Error lists why.
-func (r *Refusal) Error() string {
-	return "this scenario cannot be measured: " + strings.Join(r.Words, "; ")
+// Error lists the reasons why the scenario cannot be measured.
+func (r *UnsupportedError) Error() string {
+	return "this scenario cannot be measured: " + strings.Join(r.Reasons, "; ")
 }
 
-// Check returns a Refusal when a scenario cannot be measured.
+// Check returns an UnsupportedError if the scenario cannot be measured.
 func Check(spec *scenario.Spec) error {
-	words := clientsOf(spec)
-	words = append(words, fault.Refused(spec)...)
+	reasons := unsupportedClientReasons(spec)
+	reasons = append(reasons, fault.UnsupportedReasons(spec)...)
 	if n := len(spec.Clusters); n != 1 {
-		words = append(words, fmt.Sprintf("it has %d clusters; one is measured at a time", n))
+		reasons = append(reasons, fmt.Sprintf("it has %d clusters; one is measured at a time", n))
 	}
 	for i := range spec.Groups {
 		if spec.Groups[i].Processing.Failing != nil {
-			words = append(words, "group "+spec.Groups[i].Name+" fails to process some records; leave processing.failures out")
+			reasons = append(reasons, "group "+spec.Groups[i].Name+" fails to process some records; leave processing.failures out")
 		}
 		if spec.Groups[i].Nodes != nil {
-			words = append(words, "the members of group "+spec.Groups[i].Name+" run as processes of this machine, and wait for no node; leave nodes out")
+			reasons = append(reasons, "the members of group "+spec.Groups[i].Name+" run as processes of this machine, and wait for no node; leave nodes out")
 		}
 	}
-	words = append(words, unserved(spec)...)
-	for _, p := range spec.UnsupportedBy(scenario.BatchPlane) { // which has all else that is measured
-		words = append(words, p.Message)
+	reasons = append(reasons, unsupportedServiceReasons(spec)...)
+	for _, p := range spec.UnsupportedBy(scenario.BatchModel) { // apart from the checks above, the harness has the batch model's limits
+		reasons = append(reasons, p.Message)
 	}
-	if len(words) > 0 {
-		return &Refusal{words}
+	if len(reasons) > 0 {
+		return &UnsupportedError{reasons}
 	}
 	return nil
 }
 
-// Measure runs every repetition of spec, one after the other in the life of one
-// cluster. When ctx ends early it returns what is done so far, marked partial,
-// together with ctx's error.
+// Measure runs the repetitions of spec one after another on one cluster. If ctx is canceled, it
+// returns the results so far, marked as partial, together with ctx's error.
 func Measure(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error) {
-	return measure(ctx, spec, o, func(context.Context, *life) error { return nil })
+	return measureThen(ctx, spec, o, func(context.Context, *liveCluster) error { return nil })
 }
 
-// measure is Measure, with something more to do to the cluster when all repetitions
-// are done.
-func measure(ctx context.Context, spec *scenario.Spec, o Options, then func(context.Context, *life) error) (*result.Set, error) {
+// measureThen implements Measure. It calls afterRuns on the still running cluster once all
+// repetitions have finished.
+func measureThen(ctx context.Context, spec *scenario.Spec, o Options, afterRuns func(context.Context, *liveCluster) error) (*result.Set, error) {
 	if err := Check(spec); err != nil {
 		return nil, err
 	}
@@ -95,34 +95,34 @@ func measure(ctx context.Context, spec *scenario.Spec, o Options, then func(cont
 	if o.Log == nil {
 		o.Log = io.Discard
 	}
-	release, err := cluster.Exclusive(ctx)
+	release, err := cluster.AcquireMachineLock(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
 	builder := result.NewBuilder(result.Header{
-		Version: o.Version, Origin: result.Measured, Plane: plane, Scenario: spec.Name,
-		SpecSHA256: spec.SHA256, Seed: o.Seed, Grid: o.Grid, About: result.AboutSpec(spec),
+		Version: o.Version, Origin: result.Measured, Plane: dataPlaneName, Scenario: spec.Name,
+		SpecSHA256: spec.SHA256, Seed: o.Seed, Grid: o.Grid, About: result.NewAbout(spec),
 	})
-	builder.Warn(spec)
+	builder.AddScenarioWarnings(spec)
 	for i := range spec.Warnings {
 		_, _ = fmt.Fprintf(o.Log, "%s: warning: %s\n", spec.Name, spec.Warnings[i].Message)
 	}
-	m := &measurement{spec: spec, options: &o, again: o.Again}
+	m := &measurement{spec: spec, options: &o, retriesLeft: o.MaxRetries}
 	for i := range o.Repetitions {
-		seen, runError := m.undisturbed(ctx, i)
+		replication, runError := m.runWithRetries(ctx, i)
 		if runError == nil {
-			runError = builder.Add(seen)
+			runError = builder.Add(replication)
 		}
 		if runError != nil {
 			err = fmt.Errorf("repetition %d of %s: %w", i+1, spec.Name, runError)
 			break
 		}
 	}
-	if err == nil && m.life != nil {
-		err = then(ctx, m.life)
+	if err == nil && m.cluster != nil {
+		err = afterRuns(ctx, m.cluster)
 	}
-	err = errors.Join(err, m.end())
+	err = errors.Join(err, m.closeCluster())
 	set := builder.Set()
 	set.Partial = set.Replications < o.Repetitions
 	if ctx.Err() != nil {
@@ -131,65 +131,65 @@ func measure(ctx context.Context, spec *scenario.Spec, o Options, then func(cont
 	return set, err
 }
 
-// A measurement is a scenario's repetitions.
+// A measurement runs all repetitions of one scenario.
 type measurement struct {
-	spec    *scenario.Spec
-	options *Options
-	life    *life // nil before a cluster is there
-	again   int   // repetitions that may still be repeated
+	spec        *scenario.Spec
+	options     *Options
+	cluster     *liveCluster // nil until a cluster has been started
+	retriesLeft int          // remaining reruns for disturbed repetitions
 }
 
-// undisturbed runs a repetition, and once more where something else than the scenario moved
-// it, as long as that is allowed.
-func (m *measurement) undisturbed(ctx context.Context, i int) (result.Replication, error) {
+// runWithRetries runs repetition i. It reruns the repetition while outside interference disturbs
+// the result and retries remain.
+func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replication, error) {
 	for {
-		seen, err := m.repetition(ctx, i)
-		if err != nil || m.again == 0 {
-			return seen, err
+		replication, err := m.runRepetition(ctx, i)
+		if err != nil || m.retriesLeft == 0 {
+			return replication, err
 		}
-		at := slices.IndexFunc(seen.Warnings, func(w string) bool { _, _, found := result.Disturbed(w); return found })
+		at := slices.IndexFunc(replication.Warnings, func(w string) bool { _, _, found := result.ParseDisturbedWarning(w); return found })
 		if at < 0 {
-			return seen, nil
+			return replication, nil
 		}
-		m.again--
-		_, _ = fmt.Fprintf(m.options.Log, "%s: %s; it is repeated\n", m.spec.Name, seen.Warnings[at])
+		m.retriesLeft--
+		_, _ = fmt.Fprintf(m.options.Log, "%s: %s; it is repeated\n", m.spec.Name, replication.Warnings[at])
 	}
 }
 
-// repetition runs one, on the cluster of the one before if that can be made as
-// good as new, else on another.
-func (m *measurement) repetition(ctx context.Context, i int) (result.Replication, error) {
-	r := &repetition{spec: m.spec, options: m.options, index: i, began: time.Now()}
-	r.stage = func(what string) {
-		_, _ = fmt.Fprintf(m.options.Log, "%s: repetition %d of %d, %.0f s: %s\n", m.spec.Name, i+1, m.options.Repetitions, time.Since(r.began).Seconds(), what)
+// runRepetition runs repetition i. It reuses the previous cluster if that cluster can be reset, and
+// otherwise starts a new one.
+func (m *measurement) runRepetition(ctx context.Context, i int) (result.Replication, error) {
+	r := &repetition{spec: m.spec, options: m.options, index: i, startTime: time.Now()}
+	r.logStage = func(what string) {
+		_, _ = fmt.Fprintf(m.options.Log, "%s: repetition %d of %d, %.0f s: %s\n", m.spec.Name, i+1, m.options.Repetitions, time.Since(r.startTime).Seconds(), what)
 	}
-	if m.life != nil {
-		if err := m.life.renew(ctx); err != nil {
-			r.stage("the cluster is not as good as new, so another one is started: " + err.Error())
-			if err := m.end(); err != nil {
+	if m.cluster != nil {
+		if err := m.cluster.reset(ctx); err != nil {
+			r.logStage("the cluster is not as good as new, so another one is started: " + err.Error())
+			if err := m.closeCluster(); err != nil {
 				return result.Replication{}, err
 			}
 		}
 	}
-	if m.life == nil {
-		r.stage("starting the cluster")
-		l, err := begin(ctx, m.spec, m.options)
+	if m.cluster == nil {
+		r.logStage("starting the cluster")
+		l, err := openCluster(ctx, m.spec, m.options)
 		if err != nil {
 			return result.Replication{}, err
 		}
-		m.life = l
+		m.cluster = l
 	}
-	seen, err := r.run(ctx, m.life)
-	m.life.readings.add(&r.readings)
-	return seen, err
+	replication, err := r.run(ctx, m.cluster)
+	m.cluster.readings.add(&r.readings)
+	return replication, err
 }
 
-// end takes the cluster away.
-func (m *measurement) end() error {
-	if m.life == nil {
+// closeCluster releases the current cluster, if there is one.
+func (m *measurement) closeCluster() error {
+	if m.cluster == nil {
 		return nil
 	}
-	l := m.life
-	m.life = nil
-	return l.end()
+	l := m.cluster
+	m.cluster = nil
+	return l.release()
 }

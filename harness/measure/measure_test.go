@@ -11,13 +11,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 )
 
-func TestScenariosThatCannotBeMeasured(t *testing.T) {
+func TestCheckRejectsUnsupportedScenarios(t *testing.T) {
 	t.Parallel()
-	if err := Check(parse(t, story)); err != nil {
+	if err := Check(parse(t, leaderCrashScenario)); err != nil {
 		t.Errorf("a scenario that can be measured: %v", err)
 	}
 	for _, c := range []struct{ from, to, want string }{
@@ -25,29 +25,29 @@ func TestScenariosThatCannotBeMeasured(t *testing.T) {
 		{"producers:", "producers:\n  - {name: patient, topic: safe, arrivals: after_ack, record_size: 200 B}", "producer patient has arrivals: after_ack"},
 		{"kind: broker_crash", "kind: machine_loss", "page cache"},
 	} {
-		text := strings.Replace(story, c.from, c.to, 1)
-		var refusal *Refusal
-		if err := Check(parse(t, text)); !errors.As(err, &refusal) || !strings.Contains(err.Error(), c.want) {
+		text := strings.Replace(leaderCrashScenario, c.from, c.to, 1)
+		var unsupported *UnsupportedError
+		if err := Check(parse(t, text)); !errors.As(err, &unsupported) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want something of %q", c.to, err, c.want)
 		}
 	}
 }
 
-// TestFaultsMeetLooksForLaggingFollowers: brokers look each 15 s for followers that lag by 30 s.
-// Load begins at any phase of that where a cut is long enough to be seen, and is not kept waiting
-// for it elsewhere.
-func TestFaultsMeetLooksForLaggingFollowers(t *testing.T) {
+// TestLeadTimeJitterCoversISRCheckInterval relies on brokers checking every 15 s for followers that
+// lag by 30 s. The jitter must span those 15 s if a fault lasts longer than that, and must stay
+// short otherwise.
+func TestLeadTimeJitterCoversISRCheckInterval(t *testing.T) {
 	t.Parallel()
-	for duration, want := range map[string]time.Duration{"20 s": 15 * time.Second, "15 s": beatPhase} {
+	for duration, want := range map[string]time.Duration{"20 s": 15 * time.Second, "15 s": heartbeatPhaseJitter} {
 		fault := "kind: broker_pause, target: leader of safe-0, duration: " + duration
-		r := repetition{spec: parse(t, strings.Replace(story, "kind: broker_crash, target: leader of safe-0, duration: 6 s", fault, 1))}
-		if got := r.longestPhase(); got != want {
+		r := repetition{spec: parse(t, strings.Replace(leaderCrashScenario, "kind: broker_crash, target: leader of safe-0, duration: 6 s", fault, 1))}
+		if got := r.maxLeadTimeJitter(); got != want {
 			t.Errorf("with a pause of %s load may begin %s later, want %s", duration, got, want)
 		}
 	}
 }
 
-func TestLatenciesHaveSettled(t *testing.T) {
+func TestIsLatencyStable(t *testing.T) {
 	t.Parallel()
 	const ms = time.Millisecond
 	for _, c := range []struct {
@@ -58,24 +58,24 @@ func TestLatenciesHaveSettled(t *testing.T) {
 		{[]time.Duration{10 * ms, 10 * ms}, false},
 		{[]time.Duration{900 * ms, 400 * ms, 100 * ms, 20 * ms}, false},
 		{[]time.Duration{900 * ms, 20 * ms, 16 * ms, 18 * ms}, true},
-		{[]time.Duration{20 * ms, 0, 18 * ms}, false}, // a window in which nothing was acknowledged
+		{[]time.Duration{20 * ms, 0, 18 * ms}, false}, // a window without acknowledgements
 	} {
-		if got := settledDown(c.windows); got != c.want {
+		if got := isLatencyStable(c.windows); got != c.want {
 			t.Errorf("%v have settled: %v", c.windows, got)
 		}
 	}
 }
 
-// TestProgress follows journals as they are written: what a producer holds, and
-// how far groups are.
-func TestProgress(t *testing.T) {
+// TestProgressTrackerFollowsJournals checks the producer's in-flight count and the group's
+// positions derived from journals.
+func TestProgressTrackerFollowsJournals(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	clients := []*client{
-		{lives: []string{dir + "/producer"}}, {lives: []string{dir + "/consumer-0", dir + "/consumer-1"}},
+		{journalPaths: []string{dir + "/producer"}}, {journalPaths: []string{dir + "/consumer-0", dir + "/consumer-1"}},
 	}
 	clients[0].plan.Role, clients[1].plan.Role = journal.RoleProducer, journal.RoleConsumer
-	clients[1].plan.Spec = parse(t, story)
+	clients[1].plan.Spec = parse(t, leaderCrashScenario)
 	write := func(path, role string, entries ...journal.Entry) {
 		w, err := journal.Create(path, journal.Header{Role: role})
 		if err != nil {
@@ -94,11 +94,11 @@ func TestProgress(t *testing.T) {
 	write(dir+"/consumer-0", journal.RoleConsumer, journal.Entry{Kind: journal.Processed, Partition: 2, Offset: 40})
 	write(dir+"/consumer-1", journal.RoleConsumer,
 		journal.Entry{Kind: journal.Processed, Partition: 2, Offset: 31}, journal.Entry{Kind: journal.Processed, Topic: 1, Offset: 5})
-	p := newProgress()
-	if err := p.look(clients); err != nil {
+	p := newProgressTracker()
+	if err := p.poll(clients); err != nil {
 		t.Fatal(err)
 	}
-	if got := p.tails[dir+"/producer"].open; got != 1 {
+	if got := p.tails[dir+"/producer"].inFlight; got != 1 {
 		t.Errorf("the producer holds %d records, want 1", got)
 	}
 	var at []int64
@@ -110,47 +110,47 @@ func TestProgress(t *testing.T) {
 	}
 }
 
-// A folder in memory outlives a run that was killed, and takes memory until somebody
-// removes it.
-func TestFoldersOfDeadRunsAreRemoved(t *testing.T) {
+// TestStaleTempDirsAreRemoved covers the memory-backed directory of a killed run, which would
+// otherwise keep using memory.
+func TestStaleTempDirsAreRemoved(t *testing.T) {
 	dead := exec.Command("true")
 	if err := dead.Run(); err != nil {
 		t.Skip(err)
 	}
 	folders := map[int]bool{dead.Process.Pid: false, os.Getpid(): true}
 	for pid := range folders {
-		if err := os.MkdirAll(filepath.Join(memory(), fmt.Sprintf("%s%d-test", folderPrefix, pid)), 0o700); err != nil {
+		if err := os.MkdirAll(filepath.Join(tempRootDir(), fmt.Sprintf("%s%d-test", tempDirPrefix, pid)), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
-	var words strings.Builder
-	sweepFolders(&words)
+	var output strings.Builder
+	removeStaleTempDirs(&output)
 	for pid, kept := range folders {
-		folder := filepath.Join(memory(), fmt.Sprintf("%s%d-test", folderPrefix, pid))
+		folder := filepath.Join(tempRootDir(), fmt.Sprintf("%s%d-test", tempDirPrefix, pid))
 		if _, err := os.Stat(folder); (err == nil) != kept {
 			t.Errorf("%s: %v, kept should be %t", folder, err, kept)
 		}
 		_ = os.RemoveAll(folder)
 	}
-	if got := strings.Count(words.String(), "removed "); got < 1 {
-		t.Errorf("nothing was said: %q", words.String())
+	if got := strings.Count(output.String(), "removed "); got < 1 {
+		t.Errorf("nothing was said: %q", output.String())
 	}
 }
 
-// TestKeepingTwice sees that a run may keep what it saw where another one has, and that
-// nothing of the other is taken for its own.
-func TestKeepingTwice(t *testing.T) {
+// TestSaveJournalsReplacesEarlierRun checks that two runs can share a raw data directory without
+// mixing their journals.
+func TestSaveJournalsReplacesEarlierRun(t *testing.T) {
 	t.Parallel()
-	keep := t.TempDir()
+	rawDataDir := t.TempDir()
 	for _, name := range []string{"producer-1", "producer-2"} {
-		r := &repetition{spec: parse(t, story), options: &Options{Keep: keep}, folder: t.TempDir()}
-		if err := os.WriteFile(filepath.Join(r.folder, name), []byte(name), 0o600); err != nil {
+		r := &repetition{spec: parse(t, leaderCrashScenario), options: &Options{RawDataDir: rawDataDir}, tempDir: t.TempDir()}
+		if err := os.WriteFile(filepath.Join(r.tempDir, name), []byte(name), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := r.keepJournals(); err != nil {
+		if err := r.saveJournals(); err != nil {
 			t.Fatal(err)
 		}
-		kept, err := os.ReadDir(filepath.Join(r.keepFolder(), "journals"))
+		kept, err := os.ReadDir(filepath.Join(r.rawDataDir(), "journals"))
 		if err != nil || len(kept) != 1 || kept[0].Name() != name {
 			t.Errorf("kept %v, want %s alone: %v", kept, name, err)
 		}

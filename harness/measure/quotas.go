@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// quotasOf are those of a scenario's clients, each once.
+// quotasOf returns the distinct quotas of a scenario's clients.
 func quotasOf(spec *scenario.Spec) (all []scenario.Quota) {
 	add := func(q *scenario.Quota) {
 		if q.Of != "" && !slices.Contains(all, *q) {
@@ -30,8 +30,8 @@ func quotasOf(spec *scenario.Spec) (all []scenario.Quota) {
 	return all
 }
 
-// setQuotas gives the scenario's clients their quotas, and takes away the limits that an earlier scenario has left
-// under their ids.
+// setQuotas sets the quotas of the scenario's clients and removes any limits that an earlier
+// scenario left under the same client IDs.
 func (a *admin) setQuotas(ctx context.Context) error {
 	var entries []kadm.AlterClientQuotaEntry
 	for _, q := range quotasOf(a.spec) {
@@ -49,9 +49,9 @@ func (a *admin) setQuotas(ctx context.Context) error {
 	if len(entries) == 0 {
 		return nil
 	}
-	answers, err := a.kadm.AlterClientQuotas(ctx, entries)
-	for _, one := range answers {
-		err = errors.Join(err, one.Err)
+	responses, err := a.kadm.AlterClientQuotas(ctx, entries)
+	for _, response := range responses {
+		err = errors.Join(err, response.Err)
 	}
 	if err != nil {
 		return fmt.Errorf("set the quotas of clients: %w", err)

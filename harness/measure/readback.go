@@ -13,10 +13,11 @@ import (
 	"github.com/kafkasim/kafkasim/harness/load"
 )
 
-// readTimeout is how long reading every log back may take.
-const readTimeout = 2 * time.Minute
+// readbackTimeout limits how long reading back all partition logs may take.
+const readbackTimeout = 2 * time.Minute
 
-// A readback is every log as it stands at the end, and what groups have committed.
+// A readback holds the final contents of every partition log and the committed offsets of every
+// group.
 type readback struct {
 	logs      map[ledger.Partition][]ledger.LogRecord
 	markers   map[ledger.Partition][]int64
@@ -25,15 +26,16 @@ type readback struct {
 	committed map[int]map[ledger.Partition]int64
 }
 
-// readBack reads every partition of the scenario whole.
+// readBack reads every partition of the scenario from start to end, and the groups' committed
+// offsets.
 func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error) {
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	ctx, cancel := context.WithTimeout(ctx, readbackTimeout)
 	defer cancel()
 	r := &readback{
 		logs: map[ledger.Partition][]ledger.LogRecord{}, markers: map[ledger.Partition][]int64{}, start: map[ledger.Partition]int64{},
 		end: map[ledger.Partition]int64{}, committed: map[int]map[ledger.Partition]int64{},
 	}
-	if err := a.offsets(ctx, r); err != nil {
+	if err := a.listLogOffsets(ctx, r); err != nil {
 		return nil, err
 	}
 	if err := a.readLogs(ctx, seeds, r); err != nil {
@@ -41,14 +43,14 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 	}
 	for g := range a.spec.Groups {
 		r.committed[g] = map[ledger.Partition]int64{}
-		if !a.groupsStart() {
+		if !a.canHostGroups() {
 			continue
 		}
-		answer, err := a.kadm.FetchOffsets(ctx, a.groupID(g))
+		response, err := a.kadm.FetchOffsets(ctx, a.groupID(g))
 		if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 			return nil, fmt.Errorf("read what group %s has committed: %w", a.spec.Groups[g].Name, err)
 		}
-		for _, o := range answer.Offsets().Sorted() {
+		for _, o := range response.Offsets().Sorted() {
 			if t := a.topicIndex(o.Topic); t >= 0 {
 				r.committed[g][ledger.Partition{Topic: uint16(t), Partition: o.Partition}] = o.At
 			}
@@ -57,8 +59,8 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 	return r, nil
 }
 
-// offsets asks for both ends of every log.
-func (a *admin) offsets(ctx context.Context, r *readback) error {
+// listLogOffsets stores the start and end offset of every partition in r.
+func (a *admin) listLogOffsets(ctx context.Context, r *readback) error {
 	names := a.topicNames()
 	starts, err := a.kadm.ListStartOffsets(ctx, names...)
 	if err == nil {
@@ -85,11 +87,11 @@ func (a *admin) offsets(ctx context.Context, r *readback) error {
 	return nil
 }
 
-// readLogs reads every record between both ends that is not of an aborted transaction. Where one is open that takes until
-// its transaction.timeout.ms is over.
+// readLogs reads all records between the start and end offsets, except those of aborted
+// transactions. An open transaction blocks the read until its transaction.timeout.ms expires.
 func (a *admin) readLogs(ctx context.Context, seeds []string, r *readback) error {
 	want := map[string]map[int32]kgo.Offset{}
-	left := 0
+	remaining := 0
 	for at, end := range r.end {
 		if end > r.start[at] {
 			name := a.spec.Topics[at.Topic].Name
@@ -97,10 +99,10 @@ func (a *admin) readLogs(ctx context.Context, seeds []string, r *readback) error
 				want[name] = map[int32]kgo.Offset{}
 			}
 			want[name][at.Partition] = kgo.NewOffset().At(r.start[at])
-			left++
+			remaining++
 		}
 	}
-	if left == 0 {
+	if remaining == 0 {
 		return nil
 	}
 	client, err := kgo.NewClient(
@@ -111,17 +113,17 @@ func (a *admin) readLogs(ctx context.Context, seeds []string, r *readback) error
 		return err
 	}
 	defer client.Close()
-	for left > 0 {
+	for remaining > 0 {
 		fetches := client.PollFetches(ctx)
 		if ctx.Err() != nil {
-			return fmt.Errorf("%d partitions could not be read back within %s", left, readTimeout)
+			return fmt.Errorf("%d partitions could not be read back within %s", remaining, readbackTimeout)
 		}
 		var failed error
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
-			whole, err := a.takeLog(r, p)
+			reachedEnd, err := a.appendFetched(r, p)
 			failed = errors.Join(failed, err)
-			if whole {
-				left--
+			if reachedEnd {
+				remaining--
 			}
 		})
 		if failed != nil {
@@ -131,15 +133,15 @@ func (a *admin) readLogs(ctx context.Context, seeds []string, r *readback) error
 	return nil
 }
 
-// takeLog adds what was fetched of a partition, and reports whether its last
-// record was among it.
-func (a *admin) takeLog(r *readback, p kgo.FetchTopicPartition) (whole bool, err error) {
+// appendFetched adds the records fetched from one partition to r and reports whether they included
+// the partition's last record.
+func (a *admin) appendFetched(r *readback, p kgo.FetchTopicPartition) (reachedEnd bool, err error) {
 	if p.Err != nil {
 		return false, p.Err
 	}
 	at := ledger.Partition{Topic: uint16(a.topicIndex(p.Topic)), Partition: p.Partition}
 	for _, record := range p.Records {
-		whole = whole || record.Offset == r.end[at]-1
+		reachedEnd = reachedEnd || record.Offset == r.end[at]-1
 		if record.Attrs.IsControl() {
 			r.markers[at] = append(r.markers[at], record.Offset)
 			continue
@@ -150,10 +152,10 @@ func (a *admin) takeLog(r *readback, p kgo.FetchTopicPartition) (whole bool, err
 		}
 		r.logs[at] = append(r.logs[at], ledger.LogRecord{Offset: record.Offset, ID: id, Timestamp: record.Timestamp})
 	}
-	return whole, nil
+	return reachedEnd, nil
 }
 
-// topicIndex is a topic's index in the scenario, -1 for others.
+// topicIndex returns a topic's index in the scenario, or -1 if the scenario has no such topic.
 func (a *admin) topicIndex(name string) int {
 	for i := range a.spec.Topics {
 		if a.spec.Topics[i].Name == name {

@@ -22,7 +22,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestMain lets the test's own program be a client process.
+// TestMain lets the test binary also run as a client process.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "client-process" {
 		if err := load.Main(context.Background(), os.Args[2], os.Stdin, os.Stdout, os.Stderr); err != nil {
@@ -34,9 +34,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run()) //nolint:forbidigo // this is a main
 }
 
-// realKafka is what a measurement needs. Without an engine the test is skipped, or
-// fails where KAFKASIM_REQUIRE_KAFKA=1 says that there must be one.
-func realKafka(t *testing.T) Options {
+// realKafkaOptions returns the options for a measurement on real Kafka. Without a container engine
+// it skips the test, or fails it if KAFKASIM_REQUIRE_KAFKA=1.
+func realKafkaOptions(t *testing.T) Options {
 	t.Helper()
 	e, found := imagetest.RealKafka(t)
 	self, err := os.Executable()
@@ -45,21 +45,22 @@ func realKafka(t *testing.T) Options {
 	}
 	return Options{
 		Engine: e, Image: found, Repetitions: 1, Seed: 1, Command: []string{self, "client-process"}, Version: "test",
-		Grid: result.Grid{Step: time.Second, Count: 40}, Log: words{t}, Keep: t.TempDir(),
+		Grid: result.Grid{Step: time.Second, Count: 40}, Log: testLogWriter{t}, RawDataDir: t.TempDir(),
 	}
 }
 
-// words sends what is said to a test's log.
-type words struct{ t *testing.T }
+// A testLogWriter writes to a test's log.
+type testLogWriter struct{ t *testing.T }
 
-func (w words) Write(text []byte) (int, error) {
+func (w testLogWriter) Write(text []byte) (int, error) {
 	w.t.Log(strings.TrimSpace(string(text)))
 	return len(text), nil
 }
 
-// story has every kind of client, on both libraries, and a leader that dies under both kinds
-// of acknowledgement and under a group that copies exactly once, on brokers whose session is short.
-const story = `scenario: story
+// leaderCrashScenario uses every kind of client with both client libraries. A leader crashes while
+// it serves acks=1 and acks=all producers and a group that forwards exactly once. The broker
+// session timeout is short.
+const leaderCrashScenario = `scenario: story
 duration: 16 s
 drain: 40 s
 warmup: 1 s
@@ -89,8 +90,8 @@ func parse(t *testing.T, text string) *scenario.Spec {
 	return spec
 }
 
-// only is the one value of a count or gauge.
-func only(t *testing.T, set *result.Set, name string) float64 {
+// singleValue returns the value of a count or gauge that was observed exactly once.
+func singleValue(t *testing.T, set *result.Set, name string) float64 {
 	t.Helper()
 	m, found := set.Metric(name)
 	if !found || len(m.Column("value")) != 1 {
@@ -99,17 +100,19 @@ func only(t *testing.T, set *result.Set, name string) float64 {
 	return m.Column("value")[0]
 }
 
-// TestRealStory runs a scenario on real Kafka and looks for what must have come of
-// it, whatever the machine.
-func TestRealStory(t *testing.T) {
-	o := realKafka(t)
-	copies := func(ctx context.Context, l *life) error { return copiedOnce(ctx, t, l, o.Keep) }
-	set, err := measure(t.Context(), parse(t, story), o, copies)
-	// A session of 3 s also ends where the machine lets a broker wait so long: that is no story.
-	for again := 0; again < 2 && err == nil && only(t, set, "fencings") > 1; again++ {
+// TestRealLeaderCrash runs a scenario on real Kafka and checks the outcomes that must hold on any
+// machine.
+func TestRealLeaderCrash(t *testing.T) {
+	o := realKafkaOptions(t)
+	checkForwarding := func(ctx context.Context, l *liveCluster) error {
+		return checkForwardedExactlyOnce(ctx, t, l, o.RawDataDir)
+	}
+	set, err := measureThen(t.Context(), parse(t, leaderCrashScenario), o, checkForwarding)
+	// On a busy machine, a healthy broker can also exceed the 3 s session timeout. Retry such runs.
+	for retries := 0; retries < 2 && err == nil && singleValue(t, set, "fencings") > 1; retries++ {
 		t.Log("more brokers were fenced than died; once more")
-		o.Keep = t.TempDir()
-		set, err = measure(t.Context(), parse(t, story), o, copies)
+		o.RawDataDir = t.TempDir()
+		set, err = measureThen(t.Context(), parse(t, leaderCrashScenario), o, checkForwarding)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -118,53 +121,54 @@ func TestRealStory(t *testing.T) {
 		t.Errorf("origin %s, %d repetitions", set.Origin, set.Replications)
 	}
 	for name, want := range map[string]float64{
-		"records.lost.acked{producer=careful}": 0, // acks=all
-		"records.lost.expired":                 0, // no delivery timeout
+		"records.lost.acked{producer=careful}": 0, // acks=all loses no acknowledged records
+		"records.lost.expired":                 0, // the producers never time out
 		"records.phantom":                      0,
-		"records.in_flight_at_end":             0, // the drain is long enough
+		"records.in_flight_at_end":             0, // the drain period is long enough
 		"elections.unclean":                    0,
 		"fencings":                             1,
 	} {
-		if got := only(t, set, name); got != want {
+		if got := singleValue(t, set, name); got != want {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
 	}
-	// 300/s for 16 s of Poisson arrivals: 4,800 ± 6 standard deviations.
-	if n := only(t, set, "records.generated"); n < 4380 || n > 5220 {
+	// Poisson arrivals at 300/s for 16 s give 4,800 records; allow 6 standard deviations.
+	if n := singleValue(t, set, "records.generated"); n < 4380 || n > 5220 {
 		t.Errorf("%v records were generated, want about 4,800", n)
 	}
-	// The leader is fenced 3 s after its last heartbeat, which was at most 0.5 s old;
-	// the check runs every 375 ms. A loaded machine may take a second longer.
+	// The leader is fenced 3 s after its last heartbeat, which was at most 0.5 s before the crash.
+	// The controller checks every 375 ms. A busy machine may take a second longer.
 	if m, _ := set.Metric("leader.failover"); len(m.Quantiles) == 0 || m.Quantiles[0].Value < 2.4 || m.Mean > 5 {
 		t.Errorf("leader.failover %+v, want 2.5 to 3.4 s", m.Quantiles)
 	}
-	if got := only(t, set, "elections.clean"); got < 2 {
+	if got := singleValue(t, set, "elections.clean"); got < 2 {
 		t.Errorf("%v clean elections, want one for each partition that the dead broker led", got)
 	}
-	if got := only(t, set, "rebalances"); got < 1 {
+	if got := singleValue(t, set, "rebalances"); got < 1 {
 		t.Errorf("%v rebalances, want the one after the session of the dead member", got)
 	}
-	if got := only(t, set, "rebalance.pause"); got < 2.5 || got > 16 {
+	if got := singleValue(t, set, "rebalance.pause"); got < 2.5 || got > 16 {
 		t.Errorf("the pause was %v s, want about the session of 6 s", got)
 	}
-	kept, err := os.ReadDir(o.Keep + "/story/repetition-1")
+	kept, err := os.ReadDir(o.RawDataDir + "/story/repetition-1")
 	if err != nil || len(kept) < 6 {
 		t.Errorf("kept %v, %v; want journals, four nodes' logs and a metadata log", kept, err)
 	}
-	nothingLeft(t, o.Engine)
+	checkNoContainersLeft(t, o.Engine)
 }
 
-// copiedOnce fails the test unless each record of topic safe has one copy that readers of what is committed see. Of which
-// record a copy is stands in the journals of the group that has made it.
-func copiedOnce(ctx context.Context, t *testing.T, l *life, keep string) error {
+// checkForwardedExactlyOnce fails the test unless a read_committed consumer sees exactly one
+// forwarded record for each record of the topic "safe". The forwarding group's journals map each
+// forwarded record to its original.
+func checkForwardedExactlyOnce(ctx context.Context, t *testing.T, l *liveCluster, rawDataDir string) error {
 	t.Helper()
-	back, err := l.readBack(ctx, l.cluster.Bootstrap())
+	back, err := l.readBack(ctx, l.cluster.BootstrapServers())
 	if err != nil {
 		return err
 	}
-	type spot struct{ partition, offset int64 }
-	originals := map[journal.ID]spot{}
-	files, _ := filepath.Glob(keep + "/story/repetition-1/journals/consumer-2-*.journal") // the pattern is a good one
+	type logPosition struct{ partition, offset int64 }
+	originals := map[journal.RecordID]logPosition{}
+	files, _ := filepath.Glob(rawDataDir + "/story/repetition-1/journals/consumer-2-*.journal") // Glob fails only on a malformed pattern
 	for _, path := range files {
 		file, err := journal.Read(path)
 		if err != nil {
@@ -172,71 +176,71 @@ func copiedOnce(ctx context.Context, t *testing.T, l *life, keep string) error {
 		}
 		for _, e := range file.Entries {
 			if e.Kind == journal.Sent {
-				originals[e.ID] = spot{int64(e.Partition), e.Offset}
+				originals[e.ID] = logPosition{int64(e.Partition), e.Offset}
 			}
 		}
 	}
-	written, copies := 0, map[spot]int{}
+	written, forwardCounts := 0, map[logPosition]int{}
 	for at, log := range back.logs {
 		switch l.spec.Topics[at.Topic].Name {
 		case "safe":
 			written += len(log)
 		case "copied":
 			for _, r := range log {
-				copies[originals[r.ID]]++
+				forwardCounts[originals[r.ID]]++
 			}
 		}
 	}
-	for at, n := range copies {
+	for at, n := range forwardCounts {
 		if n != 1 {
 			t.Errorf("the record at %+v has %d copies", at, n)
 		}
 	}
-	if len(copies) != written || written == 0 {
-		t.Errorf("%d records of %d have a copy", len(copies), written)
+	if len(forwardCounts) != written || written == 0 {
+		t.Errorf("%d records of %d have a copy", len(forwardCounts), written)
 	}
 	return nil
 }
 
-// TestRealInterrupt ends a measurement under load: what is done so far is
-// returned, marked partial, and nothing stays behind.
+// TestRealInterrupt cancels a measurement during the load. The results so far must be returned,
+// marked as partial, and no containers may remain.
 func TestRealInterrupt(t *testing.T) {
-	const alone = `scenario: alone
+	const singleBrokerScenario = `scenario: alone
 duration: 16 s
 cluster: {kafka: "4.3", brokers: 1, controllers: 0, hardware: container, features: {eligible_leader_replicas: false}}
 topics: [{name: t, partitions: 1, replication_factor: 1}]
 producers: [{name: p, topic: t, rate: 100/s, record_size: 500 B, client: franz-go}]
 `
-	o := realKafka(t)
+	o := realKafkaOptions(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	o.Log = trigger{words{t}, ": load", cancel}
-	set, err := Measure(ctx, parse(t, alone), o)
+	o.Log = logTrigger{testLogWriter{t}, ": load", cancel}
+	set, err := Measure(ctx, parse(t, singleBrokerScenario), o)
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("interrupted: %v", err)
 	}
 	if set == nil || !set.Partial || set.Replications != 0 {
 		t.Errorf("interrupted before the first repetition was done: %+v", set)
 	}
-	nothingLeft(t, o.Engine)
+	checkNoContainersLeft(t, o.Engine)
 }
 
-// A trigger acts when a word is said.
-type trigger struct {
-	words
+// A logTrigger is a log writer that calls action whenever a message contains substring.
+type logTrigger struct {
+	testLogWriter
 
-	word string
-	act  func()
+	substring string
+	action    func()
 }
 
-func (w trigger) Write(text []byte) (int, error) {
-	if strings.Contains(string(text), w.word) {
-		w.act()
+func (w logTrigger) Write(text []byte) (int, error) {
+	if strings.Contains(string(text), w.substring) {
+		w.action()
 	}
-	return w.words.Write(text)
+	return w.testLogWriter.Write(text)
 }
 
-// nothingLeft fails the test if a container of ours is still there.
-func nothingLeft(t *testing.T, e *engine.Engine) {
+// checkNoContainersLeft fails the test if a kafkasim container still exists.
+func checkNoContainersLeft(t *testing.T, e *engine.Engine) {
 	t.Helper()
 	list, err := e.Client().ContainerList(context.WithoutCancel(t.Context()), docker.ContainerListOptions{All: true})
 	if err != nil {

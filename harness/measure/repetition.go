@@ -25,114 +25,119 @@ import (
 )
 
 const (
-	// prologue is how long before the load the clients start: groups form and connections
-	// are set up without load. Members start up to 5 s apart (load.awaitPhase), and Kafka
-	// lets them join until 9 s after the first (group.initial.rebalance.delay.ms, in steps).
-	prologue = 12 * time.Second
-	// javaPrologue is how much longer it is with Java clients, which a busy machine takes some
-	// seconds to start.
-	javaPrologue = 6 * time.Second
-	// beatPhase is how much longer that may take, by chance: brokers' heartbeats and
-	// checks keep their phase, and no fault shall meet them always at the same one
-	// (kafka.md J.13).
-	beatPhase = 2 * time.Second
-	// warmingPrologue is the prologue where the load begins with a warm-up of its own, in which a
-	// group may still form, and where nothing breaks whose phase could matter.
-	warmingPrologue = 5 * time.Second
-	// settleInterval is how often it is asked whether every record has met its end.
-	settleInterval = 250 * time.Millisecond
-	// quietTime is what the last high watermarks and commits need to get through.
-	quietTime = time.Second
-	// repairTime is how long the cluster has to become whole again before its logs
-	// are read.
-	repairTime = 90 * time.Second
+	// clientLeadTime is how long before the load the clients start, so that groups form and
+	// connections open without load. Consumers start up to 5 s apart (load.awaitPhase), and Kafka
+	// waits for members until 9 s after the first one joins (group.initial.rebalance.delay.ms,
+	// extended in steps).
+	clientLeadTime = 12 * time.Second
+	// javaExtraLeadTime is added to the lead time for Java clients, which take several seconds to
+	// start on a busy machine.
+	javaExtraLeadTime = 6 * time.Second
+	// heartbeatPhaseJitter is the maximum random delay added to the lead time. Broker heartbeats
+	// and periodic checks keep their phase, and without jitter a fault would always hit them at the
+	// same phase (kafka.md J.13).
+	heartbeatPhaseJitter = 2 * time.Second
+	// leadTimeWithWarmup replaces clientLeadTime for scenarios that include their own warm-up.
+	// Groups can finish forming during that warm-up, and there are no faults whose phase could
+	// matter.
+	leadTimeWithWarmup = 5 * time.Second
+	// pollInterval is how often the harness checks a condition that it is waiting for, such as the
+	// end of the drain.
+	pollInterval = 250 * time.Millisecond
+	// propagationDelay is the time allowed for the last high watermarks and offset commits to
+	// propagate.
+	propagationDelay = time.Second
+	// recoveryTimeout is how long to wait for all replicas to be in sync before the logs are read
+	// back.
+	recoveryTimeout = 90 * time.Second
 )
 
-// A repetition is one run of a scenario.
+// A repetition is one run of a scenario on real Kafka.
 type repetition struct {
-	spec    *scenario.Spec
-	options *Options
-	index   int
-	began   time.Time
-	stage   func(what string)
+	spec      *scenario.Spec
+	options   *Options
+	index     int
+	startTime time.Time
+	logStage  func(what string)
 
-	site     *site
-	watching *watcher
-	progress *progress
-	seen     ledger.Observed
-	folder   string
-	warnings []string
-	readings Readings
-	scaled   []result.Decision
-	operated []operator.Entry
+	testbed          *testbed
+	watcher          *watcher
+	progress         *progressTracker
+	observed         ledger.Observations
+	tempDir          string
+	warnings         []string
+	readings         HostMeasurements
+	scalingDecisions []result.Decision
+	operatorLog      []operator.Entry
 }
 
-// seed is the repetition's own. That of another scenario is another one: else all
-// scenarios would have the same luck in their third repetition.
+// seed returns the repetition's random seed. The seed also depends on the scenario name, so that
+// different scenarios do not share random numbers in the same repetition.
 func (r *repetition) seed() uint64 {
-	own := rng.New(rng.Derive(r.options.Seed, uint64(r.index)), "measure", r.spec.Name)
-	return own.Uint64()
+	stream := rng.New(rng.DeriveSeed(r.options.Seed, uint64(r.index)), "measure", r.spec.Name)
+	return stream.Uint64()
 }
 
-// untilLoad is how long before the load this repetition's clients start.
-func (r *repetition) untilLoad() time.Duration {
-	until := warmingPrologue
-	if !r.options.warmsItself {
+// leadTime returns how long before the load this repetition's clients start.
+func (r *repetition) leadTime() time.Duration {
+	until := leadTimeWithWarmup
+	if !r.options.specIncludesWarmup {
 		phase := rng.New(r.seed(), "measure", "phase")
-		until = prologue + phase.UniformDuration(0, r.longestPhase())
+		until = clientLeadTime + phase.UniformDuration(0, r.maxLeadTimeJitter())
 	}
-	if r.spec.Uses(scenario.Java) {
-		until += javaPrologue
+	if r.spec.UsesClient(scenario.Java) {
+		until += javaExtraLeadTime
 	}
 	return until
 }
 
-// longestPhase is how much longer than the prologue the load is waited for at most.
-// Brokers look for followers that lag every half replica.lag.time.max.ms, and the
-// repetitions of a cluster's life follow each other in about a minute: where followers
-// are made to lag for longer, a fault shall meet those looks at any phase too.
-func (r *repetition) longestPhase() time.Duration {
-	between := r.spec.Clusters[0].Config.ReplicaLagTimeMax / 2
+// maxLeadTimeJitter returns the maximum random delay added to clientLeadTime. Brokers check for
+// lagging followers every replica.lag.time.max.ms / 2, and repetitions follow each other about a
+// minute apart. If a fault makes followers lag for longer than the check interval, the jitter
+// covers that whole interval, so that the fault can start at any phase of the check.
+func (r *repetition) maxLeadTimeJitter() time.Duration {
+	checkInterval := r.spec.Clusters[0].Config.ReplicaLagTimeMax / 2
 	for i := range r.spec.Faults {
 		switch r.spec.Faults[i].Kind { //nolint:exhaustive // the others end a follower or leave it alone
 		case scenario.NetworkPartition, scenario.NetworkLoss, scenario.NetworkDelay, scenario.BrokerPause:
-			if r.spec.Faults[i].Duration > between {
-				return between
+			if r.spec.Faults[i].Duration > checkInterval {
+				return checkInterval
 			}
 		default:
 		}
 	}
-	return beatPhase
+	return heartbeatPhaseJitter
 }
 
-// run does it all on a cluster that is as good as new, and ends its clients.
-func (r *repetition) run(ctx context.Context, l *life) (seen result.Replication, err error) {
-	if r.folder, err = os.MkdirTemp(memory(), fmt.Sprintf("%s%d-", folderPrefix, os.Getpid())); err != nil {
-		return seen, err
+// run runs the repetition on a new or reset cluster and stops the clients afterwards.
+func (r *repetition) run(ctx context.Context, l *liveCluster) (replication result.Replication, err error) {
+	if r.tempDir, err = os.MkdirTemp(tempRootDir(), fmt.Sprintf("%s%d-", tempDirPrefix, os.Getpid())); err != nil {
+		return replication, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(r.folder)) }()
-	l.round = r.index + 1
-	r.site = &site{admin: l.admin, cluster: l.cluster}
+	defer func() { err = errors.Join(err, os.RemoveAll(r.tempDir)) }()
+	l.repetitionNumber = r.index + 1
+	r.testbed = &testbed{admin: l.admin, cluster: l.cluster}
 	if err := r.prepare(ctx); err != nil {
-		return seen, err
+		return replication, err
 	}
-	defer func() { _ = r.site.endClients() }() // those that an error has left; the others have ended
-	if err := r.load(ctx); err != nil {
-		return seen, err
+	defer func() { _ = r.testbed.stopClients() }() // clients are still running only after an error
+	if err := r.runLoad(ctx); err != nil {
+		return replication, err
 	}
-	r.stage("accounting for every record")
-	seen, err = ledger.Account(&r.seen)
-	seen.Warnings = append(seen.Warnings, r.warnings...)
-	seen.Decisions, seen.Operator = r.scaled, r.operated
-	if kept := r.keep(); kept != nil {
-		err = errors.Join(err, kept)
+	r.logStage("accounting for every record")
+	replication, err = ledger.Analyze(&r.observed)
+	replication.Warnings = append(replication.Warnings, r.warnings...)
+	replication.Decisions, replication.Operator = r.scalingDecisions, r.operatorLog
+	if saveErr := r.saveRawData(); saveErr != nil {
+		err = errors.Join(err, saveErr)
 	}
-	return seen, err
+	return replication, err
 }
 
-// memory is a directory in memory, or else the usual one: a client that writes its
-// journal must not wait for a disk on which others are syncing.
-func memory() string {
+// tempRootDir returns a memory-backed directory if one exists, and otherwise the default temporary
+// directory. Clients must not block on a disk that other processes are syncing when they write
+// their journals.
+func tempRootDir() string {
 	const shared = "/dev/shm"
 	if info, err := os.Stat(shared); err == nil && info.IsDir() {
 		return shared
@@ -140,14 +145,14 @@ func memory() string {
 	return os.TempDir()
 }
 
-// folderPrefix begins the name of a repetition's folder; the process's id follows.
-const folderPrefix = "kafkasim-measure-"
+// tempDirPrefix starts the name of a repetition's temporary directory. The process ID follows it.
+const tempDirPrefix = "kafkasim-measure-"
 
-// sweepFolders removes the folders of processes that are gone.
-func sweepFolders(log io.Writer) {
-	left, _ := filepath.Glob(filepath.Join(memory(), folderPrefix+"*-*")) // the pattern is a good one
-	for _, folder := range left {
-		id, _, _ := strings.Cut(strings.TrimPrefix(filepath.Base(folder), folderPrefix), "-")
+// removeStaleTempDirs removes the temporary directories of processes that no longer exist.
+func removeStaleTempDirs(log io.Writer) {
+	dirs, _ := filepath.Glob(filepath.Join(tempRootDir(), tempDirPrefix+"*-*")) // Glob fails only on a malformed pattern
+	for _, folder := range dirs {
+		id, _, _ := strings.Cut(strings.TrimPrefix(filepath.Base(folder), tempDirPrefix), "-")
 		pid, err := strconv.Atoi(id)
 		if err != nil || !errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
 			continue
@@ -158,162 +163,166 @@ func sweepFolders(log io.Writer) {
 	}
 }
 
-// behindProxy is what a result says of an engine whose proxy publishes the ports.
-const behindProxy = "the container engine publishes ports through a proxy that accepts connections for a dead broker too, so clients look elsewhere " +
+// userlandProxyWarning is added to the result if the container engine publishes ports through a
+// userland proxy.
+const userlandProxyWarning = "the container engine publishes ports through a proxy that accepts connections for a dead broker too, so clients look elsewhere " +
 	`later than they would; set "userland-proxy": false in its daemon.json and start it again`
 
-// prepare warms the cluster up, creates the topics and starts the clients.
+// prepare warms up the cluster, creates the topics and starts the clients.
 func (r *repetition) prepare(ctx context.Context) error {
-	if r.site.cluster.Proxied() {
-		r.warnings = append(r.warnings, behindProxy)
+	if r.testbed.cluster.IsProxied() {
+		r.warnings = append(r.warnings, userlandProxyWarning)
 	}
-	if err := r.site.coordinated(ctx); err != nil {
+	if err := r.testbed.waitForCoordinators(ctx); err != nil {
 		return err
 	}
-	if !r.options.warmsItself {
-		if err := r.warm(ctx); err != nil {
+	if !r.options.specIncludesWarmup {
+		if err := r.runWarmUp(ctx); err != nil {
 			return err
 		}
 	}
-	if err := r.site.setQuotas(ctx); err != nil {
+	if err := r.testbed.setQuotas(ctx); err != nil {
 		return err
 	}
-	if err := r.site.createTopics(ctx); err != nil {
+	if err := r.testbed.createTopics(ctx); err != nil {
 		return err
 	}
-	if err := r.site.electPreferred(ctx); err != nil {
+	if err := r.testbed.restorePreferredLeaders(ctx); err != nil {
 		return err
 	}
-	zero := time.Now().Add(r.untilLoad())
-	r.seen = ledger.Observed{Spec: r.spec, Index: r.index, Zero: zero, LoadEnd: zero.Add(r.spec.Duration), Grid: r.options.Grid}
+	zero := time.Now().Add(r.leadTime())
+	r.observed = ledger.Observations{Spec: r.spec, Index: r.index, Zero: zero, LoadEnd: zero.Add(r.spec.Duration), Grid: r.options.Grid}
 	for p := range r.spec.Producers {
-		r.seen.Offered = append(r.seen.Offered, load.Offered(r.spec, p, r.seed()))
+		r.observed.ScheduledTimes = append(r.observed.ScheduledTimes, load.ScheduledTimes(r.spec, p, r.seed()))
 	}
-	r.stage("starting the clients")
-	return r.site.startClients(ctx, r, zero, r.folder)
+	r.logStage("starting the clients")
+	return r.testbed.startClients(ctx, r, zero, r.tempDir)
 }
 
-// warm warms the cluster up.
-func (r *repetition) warm(ctx context.Context) error {
-	r.stage("warming up")
-	w, err := r.site.warmUp(ctx, r.site.cluster.Bootstrap())
+// runWarmUp warms up the cluster and records a warning if latencies do not stabilize.
+func (r *repetition) runWarmUp(ctx context.Context) error {
+	r.logStage("warming up")
+	w, err := r.testbed.warmUp(ctx, r.testbed.cluster.BootstrapServers())
 	if err != nil {
 		return fmt.Errorf("warm up: %w", err)
 	}
-	r.stage(fmt.Sprintf("warm after %.0f s, p95 by second %v", w.After.Seconds(), w.P95))
-	if !w.Settled {
-		reason := fmt.Sprintf("latencies had not settled after a warm-up of %.0f s", w.After.Seconds())
+	r.logStage(fmt.Sprintf("warm after %.0f s, p95 by second %v", w.Duration.Seconds(), w.P95))
+	if !w.Stable {
+		reason := fmt.Sprintf("latencies had not settled after a warm-up of %.0f s", w.Duration.Seconds())
 		r.warnings = append(r.warnings, result.DisturbedWarning(r.index+1, reason))
 	}
 	return nil
 }
 
-// load runs the scenario from its time 0 to its end and reads everything back.
-func (r *repetition) load(ctx context.Context) error {
-	watching, err := watch(ctx, r.spec, r.site.cluster, r.seen.Zero)
+// runLoad runs the scenario's load and faults from time 0 through the drain, then collects the
+// observations.
+func (r *repetition) runLoad(ctx context.Context) error {
+	w, err := startWatcher(ctx, r.spec, r.testbed.cluster, r.observed.Zero)
 	if err != nil {
 		return err
 	}
-	r.watching, r.progress = watching, newProgress()
+	r.watcher, r.progress = w, newProgressTracker()
 	pick := rng.New(r.seed(), "measure", "random target")
-	faults := fault.New(r.spec, r.site, r.seen.Zero, pick.IntN, r.options.Log)
-	breaking, stopBreaking := context.WithCancel(ctx)
-	broken := make(chan error, 1)
-	go func() { broken <- bug.Catch(func() error { return faults.Run(breaking) }) }()
-	scaled := r.scale(breaking)
-	r.stage("load")
-	waited := fault.SleepUntil(ctx, r.seen.LoadEnd)
+	faults := fault.New(r.spec, r.testbed, r.observed.Zero, pick.IntN, r.options.Log)
+	faultCtx, stopFaults := context.WithCancel(ctx)
+	faultDone := make(chan error, 1)
+	go func() { faultDone <- bug.Catch(func() error { return faults.Run(faultCtx) }) }()
+	waitForScalers := r.startScalers(faultCtx)
+	r.logStage("load")
+	waited := fault.SleepUntil(ctx, r.observed.LoadEnd)
 	if waited {
-		r.stage("draining")
-		waited, err = r.settle(ctx)
+		r.logStage("draining")
+		waited, err = r.waitForDrain(ctx)
 	}
-	r.seen.End = time.Now()
-	if waited && err == nil && r.options.warmsItself {
-		err = r.idle(ctx)
+	r.observed.End = time.Now()
+	if waited && err == nil && r.options.specIncludesWarmup {
+		err = r.recordIdleCPU(ctx)
 	}
-	stopBreaking()
-	failed := <-broken
-	var unscaled error
-	r.scaled, unscaled = scaled()
-	watching.end()
-	if err = errors.Join(err, failed, unscaled); err != nil || !waited {
+	stopFaults()
+	faultErr := <-faultDone
+	var scalerErr error
+	r.scalingDecisions, scalerErr = waitForScalers()
+	w.shutdown()
+	if err = errors.Join(err, faultErr, scalerErr); err != nil || !waited {
 		return errors.Join(err, ctx.Err())
 	}
-	for _, f := range faults.Applied() {
-		r.seen.Faults = append(r.seen.Faults, ledger.Applied{Index: f.Index, At: f.At, Healed: f.Healed, Brokers: f.Brokers, Asked: f.Asked, Skipped: f.Skipped})
-		if f.Skipped != "" {
-			r.warnings = append(r.warnings, fmt.Sprintf("fault %d (line %d) was skipped: %s", f.Index+1, r.spec.Faults[f.Index].Line, f.Skipped))
+	for _, f := range faults.Outcomes() {
+		r.observed.Faults = append(r.observed.Faults, ledger.AppliedFault{Index: f.FaultIndex, At: f.At, HealedAt: f.HealedAt, Brokers: f.Brokers, StopRequestTimes: f.StopRequestedAt, SkipReason: f.SkipReason})
+		if f.SkipReason != "" {
+			r.warnings = append(r.warnings, fmt.Sprintf("fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
 		}
 	}
-	r.seen.Operations, r.operated = r.operations(faults.Tasks()), faults.OperatorLog()
-	r.seen.Watermarks, r.seen.Usage, r.seen.Clocks = watching.watermarks, watching.usage, watching.clocks
+	r.observed.Operations, r.operatorLog = r.operations(faults.Tasks()), faults.OperatorLog()
+	r.observed.Watermarks, r.observed.Usage, r.observed.Clocks = w.watermarks, w.usage, w.clocks
 	return r.collect(ctx, faults)
 }
 
-// fewRequests are too few to say what one costs.
-const fewRequests = 500
+// minRequestsForCPUCost is the number of requests needed for a meaningful estimate of CPU time per
+// request.
+const minRequestsForCPUCost = 500
 
-// clientCost is the processor time that a process has used for each of its requests, if
-// it has said so.
-func clientCost(file *journal.File) []time.Duration {
+// cpuPerRequest returns a client process's CPU time per request as a one-element slice, or nil if
+// its journal has no usable usage entry.
+func cpuPerRequest(file *journal.File) []time.Duration {
 	for i := range file.Entries {
-		if e := &file.Entries[i]; e.Kind == journal.Used && e.Offset > 0 && e.Count >= fewRequests {
+		if e := &file.Entries[i]; e.Kind == journal.ResourceUsage && e.Offset > 0 && e.Count >= minRequestsForCPUCost {
 			return []time.Duration{time.Duration(e.Offset / int64(e.Count))}
 		}
 	}
 	return nil
 }
 
-// collect reads back what the run has left: journals, logs, the metadata log.
+// collect reads the client journals, the partition logs and the metadata log after a run.
 func (r *repetition) collect(ctx context.Context, faults *fault.Executor) error {
-	r.stage("reading back")
-	if err := r.site.endClients(); err != nil {
+	r.logStage("reading back")
+	if err := r.testbed.stopClients(); err != nil {
 		r.warnings = append(r.warnings, result.DisturbedWarning(r.index+1, err.Error()))
 	}
-	for _, c := range r.site.clients {
+	for _, c := range r.testbed.clients {
 		for _, path := range c.journals() {
 			file, err := journal.Read(path)
 			if err != nil {
 				return err
 			}
-			r.seen.Journals = append(r.seen.Journals, file)
-			r.offered(&file)
-			r.readings.ClientCPU = append(r.readings.ClientCPU, clientCost(&file)...)
+			r.observed.Journals = append(r.observed.Journals, file)
+			r.recordUnplannedArrivals(&file)
+			r.readings.ClientCPU = append(r.readings.ClientCPU, cpuPerRequest(&file)...)
 		}
 	}
-	if err := errors.Join(faults.Finish(ctx), r.garbage(ctx)); err != nil {
+	if err := errors.Join(faults.RestoreCluster(ctx), r.recordGCStats(ctx)); err != nil {
 		return err
 	}
-	if err := r.site.inSync(ctx, repairTime); err != nil {
+	if err := r.testbed.waitForFullISR(ctx, recoveryTimeout); err != nil {
 		r.warnings = append(r.warnings, "the logs were read before the cluster was whole again: "+err.Error())
 	}
-	fault.SleepUntil(ctx, time.Now().Add(quietTime))
-	back, err := r.site.readBack(ctx, r.site.cluster.Bootstrap())
+	fault.SleepUntil(ctx, time.Now().Add(propagationDelay))
+	back, err := r.testbed.readBack(ctx, r.testbed.cluster.BootstrapServers())
 	if err != nil {
 		return err
 	}
-	r.seen.Logs, r.seen.Markers, r.seen.LogStart, r.seen.LogEnd, r.seen.Committed = back.logs, back.markers, back.start, back.end, back.committed
-	r.seen.History, err = r.history(ctx)
+	r.observed.Logs, r.observed.Markers, r.observed.LogStart, r.observed.LogEnd, r.observed.Committed = back.logs, back.markers, back.start, back.end, back.committed
+	r.observed.MetadataHistory, err = r.readMetadataLog(ctx)
 	return err
 }
 
-// offered takes over when records came into being whose producer waits for the end of the last one, or for a call.
-func (r *repetition) offered(file *journal.File) {
+// recordUnplannedArrivals copies arrival times from a journal for producers without a precomputed
+// schedule, which send after the previous record completes or when a service is called.
+func (r *repetition) recordUnplannedArrivals(file *journal.File) {
 	if file.Header.Role == journal.RoleConsumer {
 		return
 	}
 	for i := range file.Entries {
-		if e := &file.Entries[i]; e.Kind == journal.Sent && !r.spec.Producers[e.ID.Producer].Arrivals.Planned() {
-			at := &r.seen.Offered[e.ID.Producer][e.ID.Instance]
-			*at = append(*at, time.Duration(e.Intended-r.seen.Zero.UnixNano()))
+		if e := &file.Entries[i]; e.Kind == journal.Sent && !r.spec.Producers[e.ID.Producer].Arrivals.IsOpenLoop() {
+			at := &r.observed.ScheduledTimes[e.ID.Producer][e.ID.Instance]
+			*at = append(*at, time.Duration(e.ScheduledAt-r.observed.Zero.UnixNano()))
 		}
 	}
 }
 
-// history reads the metadata log of the controller that has it longest.
-func (r *repetition) history(ctx context.Context) (longest metadatalog.History, err error) {
-	for _, id := range r.site.Controllers() {
-		n, err := r.site.node(id)
+// readMetadataLog reads the metadata log of every controller and returns the longest one.
+func (r *repetition) readMetadataLog(ctx context.Context) (longest metadatalog.History, err error) {
+	for _, id := range r.testbed.Controllers() {
+		n, err := r.testbed.node(id)
 		if err != nil {
 			return longest, err
 		}
@@ -321,8 +330,8 @@ func (r *repetition) history(ctx context.Context) (longest metadatalog.History, 
 		if err != nil {
 			return longest, err
 		}
-		if r.options.Keep != "" {
-			r.write(fmt.Sprintf("metadata-%d.log", id), raw)
+		if r.options.RawDataDir != "" {
+			r.saveRawFile(fmt.Sprintf("metadata-%d.log", id), raw)
 		}
 		h, err := metadatalog.Decode(raw)
 		if err != nil {
@@ -335,49 +344,51 @@ func (r *repetition) history(ctx context.Context) (longest metadatalog.History, 
 	return longest, nil
 }
 
-// settle waits until every record has met its end, or the drain is over; false
-// when ctx ended first.
-func (r *repetition) settle(ctx context.Context) (bool, error) {
-	until := r.seen.LoadEnd.Add(r.spec.Drain)
+// waitForDrain waits until every record has reached its final state or the drain period is over. It
+// returns false if ctx is canceled first.
+func (r *repetition) waitForDrain(ctx context.Context) (bool, error) {
+	until := r.observed.LoadEnd.Add(r.spec.Drain)
 	for time.Now().Before(until) {
-		if done, err := r.settled(ctx); done || err != nil {
+		if done, err := r.isDrained(ctx); done || err != nil {
 			return err == nil, err
 		}
-		if !fault.SleepUntil(ctx, time.Now().Add(settleInterval)) {
+		if !fault.SleepUntil(ctx, time.Now().Add(pollInterval)) {
 			return false, nil
 		}
 	}
 	return ctx.Err() == nil, nil
 }
 
-// keep copies what was observed raw to the directory that was asked for.
-func (r *repetition) keep() error {
-	if r.options.Keep == "" {
+// saveRawData copies the node logs and client journals to Options.RawDataDir, if that is set.
+func (r *repetition) saveRawData() error {
+	if r.options.RawDataDir == "" {
 		return nil
 	}
-	for _, n := range r.site.cluster.Nodes() {
+	for _, n := range r.testbed.cluster.Nodes() {
 		if text, err := n.Logs(context.Background()); err == nil {
-			r.write(fmt.Sprintf("node-%d.log", n.ID()), text)
+			r.saveRawFile(fmt.Sprintf("node-%d.log", n.ID()), text)
 		}
 	}
-	return r.keepJournals()
+	return r.saveJournals()
 }
 
-// keepJournals takes the place of those that another run has left there.
-func (r *repetition) keepJournals() error {
-	target := filepath.Join(r.keepFolder(), "journals")
-	return errors.Join(os.RemoveAll(filepath.Join(r.folder, socketFolder)), os.RemoveAll(target), os.MkdirAll(target, 0o755), os.CopyFS(target, os.DirFS(r.folder)))
+// saveJournals copies the client journals to the raw data directory, replacing any from an earlier
+// run.
+func (r *repetition) saveJournals() error {
+	target := filepath.Join(r.rawDataDir(), "journals")
+	return errors.Join(os.RemoveAll(filepath.Join(r.tempDir, socketDir)), os.RemoveAll(target), os.MkdirAll(target, 0o755), os.CopyFS(target, os.DirFS(r.tempDir)))
 }
 
-func (r *repetition) keepFolder() string {
-	return filepath.Join(r.options.Keep, r.spec.Name, fmt.Sprintf("repetition-%d", r.index+1))
+func (r *repetition) rawDataDir() string {
+	return filepath.Join(r.options.RawDataDir, r.spec.Name, fmt.Sprintf("repetition-%d", r.index+1))
 }
 
-// write keeps one raw file; that it could not is said and does not end the run.
-func (r *repetition) write(name string, content []byte) {
-	err := os.MkdirAll(r.keepFolder(), 0o755)
+// saveRawFile writes one file to the raw data directory. A failure is logged and does not end the
+// run.
+func (r *repetition) saveRawFile(name string, content []byte) {
+	err := os.MkdirAll(r.rawDataDir(), 0o755)
 	if err == nil {
-		err = os.WriteFile(filepath.Join(r.keepFolder(), name), content, 0o644)
+		err = os.WriteFile(filepath.Join(r.rawDataDir(), name), content, 0o644)
 	}
 	if err != nil {
 		_, _ = fmt.Fprintf(r.options.Log, "cannot keep %s: %v\n", name, err)

@@ -17,73 +17,73 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// A scaler is the autoscaler of a group at work: it looks at offsets, as anybody may who asks
-// the brokers, and into the members' journals, and starts and stops their processes. Those
-// with the lowest numbers run, so that the newest are stopped first.
+// A scaler runs a consumer group's autoscaler against real processes. It reads offsets from the
+// brokers and throughput from the consumers' journals, and starts and stops consumer processes. The
+// lowest-numbered members run, so the newest are stopped first.
 type scaler struct {
-	site    *site
-	group   int
-	zero    time.Time
-	members []*client // that there may be
-	rules   autoscale.Scaler
-	startup time.Duration
-	wanted  int         // consumers: whole pods
-	joins   []time.Time // when a member that is wanted starts; zero: it has
-	record  autoscale.Record
+	testbed        *testbed
+	group          int
+	loadStart      time.Time
+	members        []*client // all possible members, running or not
+	policy         autoscale.Scaler
+	startupDelay   time.Duration
+	desiredMembers int         // number of consumers; always fills whole pods
+	pendingStarts  []time.Time // scheduled start time per member; zero if none is pending
+	decisions      autoscale.History
 
-	journals *progress
-	seen     glance // the last one
+	journals   *progressTracker
+	lastSample progressSample // taken at the previous evaluation
 }
 
-// A glance is how much a group had processed at a time.
-type glance struct {
+// A progressSample is the number of records that a group had processed at a point in time.
+type progressSample struct {
 	at        time.Time
 	processed int64
 }
 
-// closing is how soon it is looked again whether a process has ended whose member is wanted
-// once more.
-const closing = 50 * time.Millisecond
+// exitPollInterval is how long to postpone restarting a member whose previous process has not
+// exited yet.
+const exitPollInterval = 50 * time.Millisecond
 
-// newScaler returns the autoscaler of a group.
-func newScaler(s *site, group int, zero time.Time, seed uint64) *scaler {
+// newScaler returns the autoscaler for a consumer group.
+func newScaler(s *testbed, group int, loadStart time.Time, seed uint64) *scaler {
 	g := &s.spec.Groups[group]
 	x := &scaler{
-		site: s, group: group, zero: zero, rules: autoscale.Begin(g.Name, g.Autoscaler, seed),
-		startup: g.Autoscaler.Startup, wanted: g.Members, joins: make([]time.Time, g.MostMembers()), journals: newProgress(), seen: glance{at: zero},
+		testbed: s, group: group, loadStart: loadStart, policy: autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
+		startupDelay: g.Autoscaler.Startup, desiredMembers: g.Members, pendingStarts: make([]time.Time, g.MaxMembers()), journals: newProgressTracker(), lastSample: progressSample{at: loadStart},
 	}
-	for m := range g.MostMembers() {
-		x.members = append(x.members, s.clients[fault.Client{Index: group, Member: m + 1}])
+	for m := range g.MaxMembers() {
+		x.members = append(x.members, s.clients[fault.ClientRef{Index: group, Member: m + 1}])
 	}
 	return x
 }
 
-// run is at work until ctx ends.
+// run evaluates the autoscaler and applies its decisions until ctx is canceled.
 func (s *scaler) run(ctx context.Context) error {
-	for fault.SleepUntil(ctx, s.due()) {
-		if !time.Now().Before(s.zero.Add(s.rules.Next())) {
-			v, err := s.look(ctx)
+	for fault.SleepUntil(ctx, s.nextWakeup()) {
+		if !time.Now().Before(s.loadStart.Add(s.policy.Next())) {
+			v, err := s.observe(ctx)
 			if err != nil || ctx.Err() != nil {
 				return err
 			}
-			at := s.rules.Next()
-			d := s.rules.Look(&v)
-			s.record.Add(at, v.Members, d)
-			if err := s.want(min(d.Members*s.site.spec.Groups[s.group].PerPod(), len(s.members))); err != nil {
+			at := s.policy.Next()
+			d := s.policy.Evaluate(&v)
+			s.decisions.Add(at, v.Members, d)
+			if err := s.scaleTo(min(d.Members*s.testbed.spec.Groups[s.group].ConsumersPerPod(), len(s.members))); err != nil {
 				return err
 			}
 		}
-		if err := s.start(); err != nil {
+		if err := s.startDueMembers(); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// due is when there is something to do.
-func (s *scaler) due() time.Time {
-	at := s.zero.Add(s.rules.Next())
-	for _, join := range s.joins {
+// nextWakeup returns the time of the next evaluation or pending member start, whichever is earlier.
+func (s *scaler) nextWakeup() time.Time {
+	at := s.loadStart.Add(s.policy.Next())
+	for _, join := range s.pendingStarts {
 		if !join.IsZero() && join.Before(at) {
 			at = join
 		}
@@ -91,34 +91,34 @@ func (s *scaler) due() time.Time {
 	return at
 }
 
-// want plans the start of members, and stops others.
-func (s *scaler) want(members int) error {
-	for ; s.wanted < members; s.wanted++ {
-		s.joins[s.wanted] = time.Now().Add(s.startup)
+// scaleTo schedules member starts or stops members to reach the given member count.
+func (s *scaler) scaleTo(members int) error {
+	for ; s.desiredMembers < members; s.desiredMembers++ {
+		s.pendingStarts[s.desiredMembers] = time.Now().Add(s.startupDelay)
 	}
-	for s.wanted > members {
-		s.wanted--
-		if !s.joins[s.wanted].IsZero() {
-			s.joins[s.wanted] = time.Time{}
+	for s.desiredMembers > members {
+		s.desiredMembers--
+		if !s.pendingStarts[s.desiredMembers].IsZero() {
+			s.pendingStarts[s.desiredMembers] = time.Time{}
 			continue
 		}
-		if _, err := s.members[s.wanted].Leave(); err != nil {
-			return fmt.Errorf("stop %s: %w", s.members[s.wanted].name(), err)
+		if _, err := s.members[s.desiredMembers].Leave(); err != nil {
+			return fmt.Errorf("stop %s: %w", s.members[s.desiredMembers].name(), err)
 		}
 	}
 	return nil
 }
 
-// start starts the members whose time has come.
-func (s *scaler) start() error {
+// startDueMembers starts the members whose startup delay has elapsed.
+func (s *scaler) startDueMembers() error {
 	now := time.Now()
-	for i, join := range s.joins {
+	for i, join := range s.pendingStarts {
 		switch {
 		case join.IsZero() || join.After(now):
-		case s.members[i].closes():
-			s.joins[i] = now.Add(closing)
+		case s.members[i].isProcessAlive():
+			s.pendingStarts[i] = now.Add(exitPollInterval)
 		default:
-			s.joins[i] = time.Time{}
+			s.pendingStarts[i] = time.Time{}
 			if err := s.members[i].start(); err != nil {
 				return err
 			}
@@ -127,50 +127,51 @@ func (s *scaler) start() error {
 	return nil
 }
 
-// look makes the autoscaler's view.
-func (s *scaler) look(ctx context.Context) (autoscale.View, error) {
-	g := &s.site.spec.Groups[s.group]
-	v := autoscale.View{Members: g.PodsFor(s.wanted)}
+// observe collects the metrics on which the autoscaler bases its decision.
+func (s *scaler) observe(ctx context.Context) (autoscale.GroupState, error) {
+	g := &s.testbed.spec.Groups[s.group]
+	v := autoscale.GroupState{Members: g.PodsFor(s.desiredMembers)}
 	for _, c := range s.members {
-		if c.works() {
-			v.Ready++
+		if c.isWorking() {
+			v.ReadyMembers++
 		}
 	}
-	v.Ready = g.PodsFor(v.Ready)
+	v.ReadyMembers = g.PodsFor(v.ReadyMembers)
 	now := time.Now()
-	if err := s.journals.look(s.members); err != nil {
+	if err := s.journals.poll(s.members); err != nil {
 		return v, err
 	}
-	v.Processed = float64(s.journals.processed-s.seen.processed) / now.Sub(s.seen.at).Seconds()
-	s.seen = glance{now, s.journals.processed}
-	v.Partitions = s.site.behind(ctx, s.group)
+	v.ProcessedPerSecond = float64(s.journals.processed-s.lastSample.processed) / now.Sub(s.lastSample.at).Seconds()
+	s.lastSample = progressSample{now, s.journals.processed}
+	v.Partitions = s.testbed.groupOffsets(ctx, s.group)
 	return v, nil
 }
 
-// behind is where a group stands: nothing of partitions that no leader answers for, and
-// nothing at all where nobody answers for the group.
-func (a *admin) behind(ctx context.Context, group int) []autoscale.Offsets {
+// groupOffsets returns the start, end and committed offsets of a group's partitions. It omits
+// partitions whose leader does not respond, and returns nil if the group coordinator does not
+// respond.
+func (a *admin) groupOffsets(ctx context.Context, group int) []autoscale.PartitionOffsets {
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
 	committed, err := a.kadm.FetchOffsets(ctx, a.groupID(group))
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) { // it has committed nothing yet
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) { // an unknown group has not committed yet
 		return nil
 	}
 	var names []string
 	for _, t := range a.spec.Groups[group].Topics {
 		names = append(names, a.spec.Topics[t].Name)
 	}
-	// What is missing in an answer is missing here too.
+	// Errors are ignored: partitions missing from a response are left out of the result.
 	starts, _ := a.kadm.ListStartOffsets(ctx, names...)
 	ends, _ := a.kadm.ListEndOffsets(ctx, names...)
-	var all []autoscale.Offsets
+	var all []autoscale.PartitionOffsets
 	ends.Each(func(end kadm.ListedOffset) {
-		start, known := starts.Lookup(end.Topic, end.Partition)
-		if end.Err != nil || !known || start.Err != nil {
+		start, found := starts.Lookup(end.Topic, end.Partition)
+		if end.Err != nil || !found || start.Err != nil {
 			return
 		}
-		p := autoscale.Offsets{Start: start.Offset, End: end.Offset, Committed: autoscale.NotCommitted}
-		if at, has := committed.Lookup(end.Topic, end.Partition); has && at.Err == nil {
+		p := autoscale.PartitionOffsets{Start: start.Offset, End: end.Offset, Committed: autoscale.NotCommitted}
+		if at, ok := committed.Lookup(end.Topic, end.Partition); ok && at.Err == nil {
 			p.Committed = at.At
 		}
 		all = append(all, p)
@@ -178,8 +179,9 @@ func (a *admin) behind(ctx context.Context, group int) []autoscale.Offsets {
 	return all
 }
 
-// unscalable says why a group's autoscaler cannot be at work on real processes.
-func unscalable(spec *scenario.Spec, group int) string {
+// unsupportedScalerReason returns why a group's autoscaler cannot run against real processes, or ""
+// if it can.
+func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 	g := &spec.Groups[group]
 	if g.Autoscaler == nil {
 		return ""
@@ -200,26 +202,26 @@ func unscalable(spec *scenario.Spec, group int) string {
 	return ""
 }
 
-// scale has the autoscalers of all groups at work until ctx ends. What it returns waits for
-// them, and lists what they decided.
-func (r *repetition) scale(ctx context.Context) func() ([]result.Decision, error) {
+// startScalers runs the autoscalers of all groups until ctx is canceled. The returned function
+// waits for them to stop and returns their decisions.
+func (r *repetition) startScalers(ctx context.Context) func() ([]result.Decision, error) {
 	all := make([]*scaler, len(r.spec.Groups))
-	failed := make([]error, len(all))
+	errs := make([]error, len(all))
 	var running bug.WaitGroup
 	for g := range all {
 		if r.spec.Groups[g].Autoscaler != nil {
-			all[g] = newScaler(r.site, g, r.seen.Zero, r.seed())
-			running.Go(func() { failed[g] = all[g].run(ctx) })
+			all[g] = newScaler(r.testbed, g, r.observed.Zero, r.seed())
+			running.Go(func() { errs[g] = all[g].run(ctx) })
 		}
 	}
 	return func() ([]result.Decision, error) {
 		running.Wait()
-		records := make([]autoscale.Record, len(all))
+		records := make([]autoscale.History, len(all))
 		for g, s := range all {
 			if s != nil {
-				records[g] = s.record
+				records[g] = s.decisions
 			}
 		}
-		return result.Decisions(r.spec, records), errors.Join(failed...)
+		return result.CollectDecisions(r.spec, records), errors.Join(errs...)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 )
 
-const growing = `scenario: growing
+const autoscalingScenario = `scenario: growing
 duration: 16 s
 cluster: {brokers: 1, hardware: container}
 topics:
@@ -29,86 +29,86 @@ consumers:
   - {group: readers, topics: [events], protocol: cooperative, client: franz-go, processing: {time: 0.1 ms}, autoscaler: {kind: threshold, metric: lag, scale_up_above: 10, scale_down_below: 1, max: 3}}
 `
 
-// A walk wants one number of members after the other, each as soon as those before are there.
-type walk struct {
-	wants []int
-	done  func() // after the last
-	next  time.Duration
-	last  autoscale.View
+// A scriptedScaler is a fake autoscaler that requests a sequence of member counts. It advances as
+// soon as the current count is reached.
+type scriptedScaler struct {
+	targets  []int
+	done     func() // called when the last target is reached
+	next     time.Duration
+	lastView autoscale.GroupState
 }
 
-func (w *walk) Next() time.Duration { return w.next }
+func (w *scriptedScaler) Next() time.Duration { return w.next }
 
-func (w *walk) Look(v *autoscale.View) autoscale.Decision {
+func (w *scriptedScaler) Evaluate(v *autoscale.GroupState) autoscale.Decision {
 	w.next += 50 * time.Millisecond
-	w.last = *v
-	if v.Members == w.wants[0] && v.Ready == v.Members {
-		if len(w.wants) == 1 {
+	w.lastView = *v
+	if v.Members == w.targets[0] && v.ReadyMembers == v.Members {
+		if len(w.targets) == 1 {
 			w.done()
 		} else {
-			w.wants = w.wants[1:]
+			w.targets = w.targets[1:]
 		}
 	}
-	return autoscale.Decision{Members: w.wants[0]}
+	return autoscale.Decision{Members: w.targets[0]}
 }
 
-// TestAutoscalerStartsAndStopsProcesses: real members come, and go in good order, the newest
-// first; offsets are those that the cluster tells.
+// TestAutoscalerStartsAndStopsProcesses checks that real consumer processes are started and stopped
+// gracefully, newest first, and that the autoscaler sees the offsets reported by the cluster.
 func TestAutoscalerStartsAndStopsProcesses(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(4, "events"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer cluster.Close()
-	spec := parse(t, growing)
+	spec := parse(t, autoscalingScenario)
 	a, err := newAdmin(spec, cluster.ListenAddrs())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.close()
-	value := load.EncodeValue(journal.ID{}, 0, 100)
+	value := load.EncodeValue(journal.RecordID{}, 0, 100)
 	if err := a.client.ProduceSync(t.Context(), &kgo.Record{Topic: "events", Value: value}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	s := &site{admin: a, clients: map[fault.Client]*client{}}
+	s := &testbed{admin: a, clients: map[fault.ClientRef]*client{}}
 	for m := 1; m <= 3; m++ {
 		plan := load.Plan{Spec: spec, Role: journal.RoleConsumer, Member: m, Seeds: cluster.ListenAddrs(), Zero: time.Now(), GroupID: a.groupID(0)}
-		s.clients[fault.Client{Member: m}] = &client{ctx: t.Context(), launch: load.Command([]string{os.Args[0], "client-process"}), plan: plan, folder: t.TempDir()}
+		s.clients[fault.ClientRef{Member: m}] = &client{ctx: t.Context(), launch: load.CommandLauncher([]string{os.Args[0], "client-process"}), plan: plan, journalDir: t.TempDir()}
 	}
-	if err := s.clients[fault.Client{Member: 1}].start(); err != nil {
+	if err := s.clients[fault.ClientRef{Member: 1}].start(); err != nil {
 		t.Fatal(err)
 	}
 	ctx, done := context.WithTimeout(t.Context(), 30*time.Second)
 	defer done()
 	x := newScaler(s, 0, time.Now(), 1)
-	w := &walk{wants: []int{3, 1, 2}, done: done}
-	x.rules = w
+	w := &scriptedScaler{targets: []int{3, 1, 2}, done: done}
+	x.policy = w
 	if err := x.run(ctx); err != nil || !errors.Is(ctx.Err(), context.Canceled) {
-		t.Fatalf("%v, %v; it still wanted %v and saw %+v", err, ctx.Err(), w.wants, w.last)
+		t.Fatalf("%v, %v; it still wanted %v and saw %+v", err, ctx.Err(), w.targets, w.lastView)
 	}
-	if err := s.endClients(); err != nil {
+	if err := s.stopClients(); err != nil {
 		t.Error(err)
 	}
-	var lives []int
+	var startCounts []int
 	for m := 1; m <= 3; m++ {
-		lives = append(lives, len(s.clients[fault.Client{Member: m}].journals()))
+		startCounts = append(startCounts, len(s.clients[fault.ClientRef{Member: m}].journals()))
 	}
-	if want := []int{1, 2, 1}; !slices.Equal(lives, want) {
-		t.Errorf("the members were started %v times, want %v", lives, want)
+	if want := []int{1, 2, 1}; !slices.Equal(startCounts, want) {
+		t.Errorf("the members were started %v times, want %v", startCounts, want)
 	}
 	written := int64(0)
-	for _, p := range w.last.Partitions {
+	for _, p := range w.lastView.Partitions {
 		written += p.End - p.Start
 	}
-	if len(w.last.Partitions) != 4 || written != 1 {
-		t.Errorf("it saw %+v, want four partitions with one record", w.last.Partitions)
+	if len(w.lastView.Partitions) != 4 || written != 1 {
+		t.Errorf("it saw %+v, want four partitions with one record", w.lastView.Partitions)
 	}
 }
 
-// TestAutoscalersThatCannotBeMeasured: each with its reason.
-func TestAutoscalersThatCannotBeMeasured(t *testing.T) {
+func TestCheckRejectsUnsupportedAutoscalers(t *testing.T) {
 	t.Parallel()
-	if err := Check(parse(t, growing)); err != nil {
+	if err := Check(parse(t, autoscalingScenario)); err != nil {
 		t.Errorf("a group that can be measured: %v", err)
 	}
 	crash := "faults:\n  - {at: 4 s, kind: consumer_crash, target: member 1 of readers}\n"
@@ -117,9 +117,9 @@ func TestAutoscalersThatCannotBeMeasured(t *testing.T) {
 		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: lag_time, scale_up_above: 10 s, scale_down_below: 1 s,", "follows lag_time"},
 		{"consumers:\n", crash + "consumers:\n", "would both start and stop members"},
 	} {
-		err := Check(parse(t, strings.Replace(growing, c.from, c.to, 1)))
-		var refusal *Refusal
-		if !errors.As(err, &refusal) || !strings.Contains(err.Error(), c.want) {
+		err := Check(parse(t, strings.Replace(autoscalingScenario, c.from, c.to, 1)))
+		var unsupported *UnsupportedError
+		if !errors.As(err, &unsupported) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want something of %q", c.to, err, c.want)
 		}
 	}

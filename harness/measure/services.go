@@ -9,15 +9,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// mostInstances is how many instances of services are started: each is a process, beside brokers and clients.
-const mostInstances = 64
+// maxServiceInstances limits the total number of service instances, because each runs as a process
+// alongside the brokers and clients.
+const maxServiceInstances = 64
 
-// socketFolder is where services listen, in a repetition's folder.
-const socketFolder = "sockets"
+// socketDir is the subdirectory of a repetition's temporary directory that holds the services'
+// sockets.
+const socketDir = "sockets"
 
-// unserved says what of a scenario's services no process here does.
-func unserved(spec *scenario.Spec) []string {
-	var words []string
+// unsupportedServiceReasons describes each service feature in the scenario that the harness cannot
+// run.
+func unsupportedServiceReasons(spec *scenario.Spec) []string {
+	var reasons []string
 	instances := 0
 	for i := range spec.Services {
 		s := &spec.Services[i]
@@ -26,38 +29,40 @@ func unserved(spec *scenario.Spec) []string {
 			continue
 		}
 		if p := &spec.Producers[*s.Publishes]; p.Client != scenario.FranzGo {
-			words = append(words, fmt.Sprintf("service %s publishes, which services do with franz-go here; add producers: [{name: %s, client: franz-go}]", s.Name, s.Name))
+			reasons = append(reasons, fmt.Sprintf("service %s publishes, which services do with franz-go here; add producers: [{name: %s, client: franz-go}]", s.Name, s.Name))
 		} else if p.Config.Transactional {
-			words = append(words, fmt.Sprintf("service %s publishes in transactions, which no service does here; leave them out", s.Name))
+			reasons = append(reasons, fmt.Sprintf("service %s publishes in transactions, which no service does here; leave them out", s.Name))
 		}
 	}
-	if instances > mostInstances {
-		words = append(words, fmt.Sprintf("its services have %d instances, and at most %d processes are started for them; divide instances and rates alike", instances, mostInstances))
+	if instances > maxServiceInstances {
+		reasons = append(reasons, fmt.Sprintf("its services have %d instances, and at most %d processes are started for them; divide instances and rates alike", instances, maxServiceInstances))
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; len(g.Processing.Calls) > 0 && g.Client != scenario.FranzGo {
-			words = append(words, fmt.Sprintf("group %s calls services, which members on franz-go alone do here; add client: franz-go", g.Name))
+			reasons = append(reasons, fmt.Sprintf("group %s calls services, which members on franz-go alone do here; add client: franz-go", g.Name))
 		}
 	}
-	return words
+	return reasons
 }
 
-// Trouble is fault.Process's.
-func (c *client) Trouble(t service.Trouble) error {
+// SetServiceFault applies an injected fault to a service instance, including its future
+// incarnations. It implements fault.Process.
+func (c *client) SetServiceFault(t service.Degradation) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.plan.Trouble = t; c.gone {
+	if c.plan.Trouble = t; c.stopped {
 		return nil
 	}
-	return c.process.Trouble(t)
+	return c.process.SetServiceFault(t)
 }
 
-// countPublished lets the records of an instance's next life go on behind those of its last.
+// countPublished counts the records that a service instance's last incarnation published, so that
+// the next incarnation continues the numbering.
 func (c *client) countPublished() error {
-	if c.plan.Role != journal.RoleService || len(c.lives) == 0 {
+	if c.plan.Role != journal.RoleService || len(c.journalPaths) == 0 {
 		return nil
 	}
-	last := journal.Follow(c.lives[len(c.lives)-1]) // it may have been killed before it had one
+	last := journal.Follow(c.journalPaths[len(c.journalPaths)-1]) // the process may have been killed before it created a journal
 	entries, err := last.Next()
 	for i := range entries {
 		if entries[i].Kind == journal.Sent {

@@ -8,43 +8,44 @@ import (
 	"time"
 )
 
-// The layout of a record batch of magic 2 (DefaultRecordBatch.java): the offset
-// and the length come first, and the length counts what follows it.
+// Byte offsets in a record batch with magic 2 (DefaultRecordBatch.java). The base offset and the
+// length come first, and the length counts the bytes that follow it.
 const (
-	lengthAt     = 8
-	magicAt      = 16
-	crcAt        = 17
-	attributesAt = 21
-	timestampAt  = 27
-	countAt      = 57
-	recordsAt    = 61
-	lengthEnd    = 12
+	lengthOffset      = 8
+	magicOffset       = 16
+	crcOffset         = 17
+	attributesOffset  = 21
+	timestampOffset   = 27
+	recordCountOffset = 57
+	recordsOffset     = 61
+	logOverhead       = 12
 )
 
-// Bits of a batch's attributes.
+// Bit masks for the attributes field of a record batch.
 const (
-	compressionBits = 7
-	appendTimeBit   = 8
-	controlBit      = 32
+	compressionMask  = 7
+	logAppendTimeBit = 8
+	controlBit       = 32
 )
 
-// leaderChangeType is the control record with which a new leader of the
-// controllers begins (ControlRecordType.LEADER_CHANGE).
+// leaderChangeType is the type of the control record that a newly elected quorum leader writes
+// first (ControlRecordType.LEADER_CHANGE).
 const leaderChangeType = 2
 
-// errEnd is the end of a log, which may be in the middle of a batch.
-var errEnd = errors.New("the log ends")
+// errEndOfLog signals the end of the log, which may be in the middle of a batch.
+var errEndOfLog = errors.New("the log ends")
 
-// Decode reads the raw bytes of __cluster_metadata-0, its segments one after the
-// other from the first. A batch at the end that is not whole is left out. It
-// returns an error when a batch is damaged or holds what no Kafka of 4.x writes,
-// or when the log speaks of what it has not introduced, as one does that does not
-// begin at its beginning.
+// Decode parses the concatenated segments of __cluster_metadata-0, starting with the first. An
+// incomplete batch at the end is ignored.
+//
+// Decode returns an error if a batch is corrupt or contains data that Kafka 4.x does not write. It
+// also fails if a record refers to an unknown topic, partition or broker, which happens when the
+// start of the log is missing.
 func Decode(log []byte) (History, error) {
-	d := decoder{topics: map[TopicID]*topic{}, brokers: map[int32]*BrokerState{}}
+	d := decoder{topics: map[TopicID]*topicState{}, brokers: map[int32]*BrokerState{}}
 	for at := 0; at < len(log); {
-		n, err := d.batch(log[at:])
-		if errors.Is(err, errEnd) {
+		n, err := d.decodeBatch(log[at:])
+		if errors.Is(err, errEndOfLog) {
 			break
 		}
 		if err != nil {
@@ -57,117 +58,117 @@ func Decode(log []byte) (History, error) {
 
 // A decoder replays a metadata log.
 type decoder struct {
-	history History
-	topics  map[TopicID]*topic
-	brokers map[int32]*BrokerState
-	last    time.Time
+	history       History
+	topics        map[TopicID]*topicState
+	brokers       map[int32]*BrokerState
+	lastTimestamp time.Time
 }
 
-// A topic is a topic as far as the log has told.
-type topic struct {
+// A topicState is the state of a topic after the records replayed so far.
+type topicState struct {
 	name       string
-	partitions map[int32]*Registration
+	partitions map[int32]*PartitionRegistration
 }
 
-// batch reads one batch and returns its length.
-func (d *decoder) batch(b []byte) (int, error) {
-	if len(b) < recordsAt {
-		return 0, errEnd
+// decodeBatch decodes one record batch and returns its size in bytes.
+func (d *decoder) decodeBatch(b []byte) (int, error) {
+	if len(b) < recordsOffset {
+		return 0, errEndOfLog
 	}
 	order := binary.BigEndian
-	length := int64(int32(order.Uint32(b[lengthAt:])))
-	if length == 0 && order.Uint64(b) == 0 && b[magicAt] == 0 {
-		return 0, errEnd // space that was made and not yet written
+	length := int64(int32(order.Uint32(b[lengthOffset:])))
+	if length == 0 && order.Uint64(b) == 0 && b[magicOffset] == 0 {
+		return 0, errEndOfLog // preallocated space that has not been written yet
 	}
-	if length < recordsAt-lengthEnd {
+	if length < recordsOffset-logOverhead {
 		return 0, fmt.Errorf("a length of %d", length)
 	}
-	if lengthEnd+length > int64(len(b)) {
-		return 0, errEnd
+	if logOverhead+length > int64(len(b)) {
+		return 0, errEndOfLog
 	}
-	whole := lengthEnd + int(length)
-	b = b[:whole]
-	if b[magicAt] != 2 {
-		return 0, fmt.Errorf("record format %d, not 2", b[magicAt])
+	batchSize := logOverhead + int(length)
+	b = b[:batchSize]
+	if b[magicOffset] != 2 {
+		return 0, fmt.Errorf("record format %d, not 2", b[magicOffset])
 	}
-	if crc := crc32.Checksum(b[attributesAt:], crc32.MakeTable(crc32.Castagnoli)); crc != order.Uint32(b[crcAt:]) {
+	if crc := crc32.Checksum(b[attributesOffset:], crc32.MakeTable(crc32.Castagnoli)); crc != order.Uint32(b[crcOffset:]) {
 		return 0, errors.New("its checksum is wrong")
 	}
-	attributes := order.Uint16(b[attributesAt:])
-	if attributes&compressionBits != 0 {
-		return 0, fmt.Errorf("compression %d, which a metadata log has not", attributes&compressionBits)
+	attributes := order.Uint16(b[attributesOffset:])
+	if attributes&compressionMask != 0 {
+		return 0, fmt.Errorf("compression %d, which a metadata log has not", attributes&compressionMask)
 	}
-	batch := batchHead{
-		offset: int64(order.Uint64(b)), control: attributes&controlBit != 0,
-		time: int64(order.Uint64(b[timestampAt:])), fixed: attributes&appendTimeBit != 0,
+	batch := batchHeader{
+		baseOffset: int64(order.Uint64(b)), isControl: attributes&controlBit != 0,
+		timestampMillis: int64(order.Uint64(b[timestampOffset:])), isLogAppendTime: attributes&logAppendTimeBit != 0,
 	}
-	if batch.fixed {
-		batch.time = int64(order.Uint64(b[timestampAt+8:])) // the largest timestamp stands for all
+	if batch.isLogAppendTime {
+		batch.timestampMillis = int64(order.Uint64(b[timestampOffset+8:])) // the max timestamp applies to all records
 	}
-	r := reader{data: b[recordsAt:]}
-	for range int32(order.Uint32(b[countAt:])) {
-		if err := d.record(&r, batch); err != nil {
+	r := reader{data: b[recordsOffset:]}
+	for range int32(order.Uint32(b[recordCountOffset:])) {
+		if err := d.decodeRecord(&r, batch); err != nil {
 			return 0, err
 		}
 	}
-	return whole, nil
+	return batchSize, nil
 }
 
-// A batchHead is what the records of a batch have in common.
-type batchHead struct {
-	offset  int64
-	time    int64 // ms since 1970
-	fixed   bool  // all records have it
-	control bool
+// A batchHeader holds the fields that all records of a batch share.
+type batchHeader struct {
+	baseOffset      int64
+	timestampMillis int64 // Unix time
+	isLogAppendTime bool  // all records have the batch's timestamp
+	isControl       bool
 }
 
-// record reads one record (DefaultRecord.java).
-func (d *decoder) record(r *reader, batch batchHead) error {
+// decodeRecord decodes one record of a batch (DefaultRecord.java).
+func (d *decoder) decodeRecord(r *reader, batch batchHeader) error {
 	size := r.varint()
 	body := reader{data: r.bytes(size)}
 	if r.failed {
 		return errors.New("a record is longer than its batch")
 	}
-	body.int8() // attributes: none are defined
-	later := body.varlong()
-	offset := batch.offset + body.varint()
+	body.int8() // record attributes, unused
+	timestampDelta := body.varlong()
+	offset := batch.baseOffset + body.varint()
 	key := body.bytes(body.varint())
 	value := body.bytes(body.varint())
 	if body.failed {
 		return errors.New("a record cannot be read")
 	}
-	if batch.fixed {
-		later = 0
+	if batch.isLogAppendTime {
+		timestampDelta = 0
 	}
-	at := time.UnixMilli(batch.time + later)
-	if at.Before(d.last) {
-		at = d.last
+	at := time.UnixMilli(batch.timestampMillis + timestampDelta)
+	if at.Before(d.lastTimestamp) {
+		at = d.lastTimestamp
 	}
-	d.last = at
-	if batch.control {
-		return d.control(key, value, Change{At: at, Offset: offset})
+	d.lastTimestamp = at
+	if batch.isControl {
+		return d.decodeControlRecord(key, value, Change{At: at, Offset: offset})
 	}
-	if err := d.message(value, Change{At: at, Offset: offset}); err != nil {
+	if err := d.decodeMessage(value, Change{At: at, Offset: offset}); err != nil {
 		return fmt.Errorf("record at offset %d: %w", offset, err)
 	}
 	return nil
 }
 
-// control reads a control record: only the election of a leader is of interest.
-func (d *decoder) control(key, value []byte, c Change) error {
+// decodeControlRecord decodes a control record. All types except leader changes are ignored.
+func (d *decoder) decodeControlRecord(key, value []byte, c Change) error {
 	k := reader{data: key}
-	k.int16() // its version
+	k.int16() // key version
 	if kind := k.int16(); k.failed || kind != leaderChangeType {
 		return nil
 	}
 	v := reader{data: value}
-	v.int16() // the version of the message, which stands first in it
+	v.int16() // message version, which is the first field
 	c.Kind, c.Broker = ControllerElected, v.int32()
 	if v.failed {
 		return fmt.Errorf("the election at offset %d cannot be read", c.Offset)
 	}
-	d.add(c)
+	d.addChange(c)
 	return nil
 }
 
-func (d *decoder) add(c Change) { d.history.Changes = append(d.history.Changes, c) }
+func (d *decoder) addChange(c Change) { d.history.Changes = append(d.history.Changes, c) }

@@ -12,25 +12,25 @@ import (
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 )
 
-// TestARealLog reads the metadata log of a cluster of Kafka 4.3.1: a controller,
-// three brokers, a topic of 6 partitions, and broker 1 killed and started again. What
-// it says of the scenario's topic and of the brokers stands beside it;
-// GOLDEN=update writes that anew.
-func TestARealLog(t *testing.T) {
+// TestDecodeCapturedLogMatchesGolden decodes a metadata log captured from Kafka 4.3.1, with one
+// controller, three brokers and a topic of 6 partitions, in which broker 1 was killed and
+// restarted. The changes to the topic and the brokers are compared with a golden file, which
+// GOLDEN=update rewrites.
+func TestDecodeCapturedLogMatchesGolden(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join("testdata", "leader-kill-4.3.1")
 	raw, err := os.ReadFile(path + ".log")
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := decode(t, raw)
+	h := mustDecode(t, raw)
 	var text strings.Builder
 	for i := range h.Changes {
 		c := &h.Changes[i]
 		if c.Topic != "" && c.Topic != "events" {
 			continue
 		}
-		fmt.Fprintf(&text, "%s %3d %s%s\n", c.At.UTC().Format("15:04:05.000"), c.Offset, c.Kind, detail(c))
+		fmt.Fprintf(&text, "%s %3d %s%s\n", c.At.UTC().Format("15:04:05.000"), c.Offset, c.Kind, describeChange(c))
 	}
 	if os.Getenv("GOLDEN") == "update" {
 		if err := os.WriteFile(path+".txt", []byte(text.String()), 0o644); err != nil {
@@ -46,8 +46,8 @@ func TestARealLog(t *testing.T) {
 	}
 }
 
-// detail is what a change says, in words.
-func detail(c *metadatalog.Change) string {
+// describeChange formats the fields of a change for the golden file.
+func describeChange(c *metadatalog.Change) string {
 	switch c.Kind {
 	case metadatalog.TopicCreated, metadatalog.TopicRemoved:
 		return " " + c.Topic
@@ -56,7 +56,7 @@ func detail(c *metadatalog.Change) string {
 		return fmt.Sprintf(" %s-%d: leader %d (epoch %d, %d) of %v, ISR %v, ELR %v, recovering %v, elected %v, unclean %v", c.Topic, c.Partition,
 			c.Leader, c.LeaderEpoch, c.PartitionEpoch, c.Replicas, c.ISR, c.ELR, c.Recovering, elected, unclean)
 	case metadatalog.FeatureSet:
-		return fmt.Sprintf(" %s %d", c.Feature, c.Level)
+		return fmt.Sprintf(" %s %d", c.Feature, c.FeatureLevel)
 	case metadatalog.BrokerRegistered, metadatalog.BrokerUnregistered, metadatalog.BrokerFenced, metadatalog.BrokerUnfenced, metadatalog.BrokerStopping,
 		metadatalog.ControllerElected:
 		return fmt.Sprintf(" %d (epoch %d)", c.Broker, c.BrokerEpoch)

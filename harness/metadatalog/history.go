@@ -1,6 +1,6 @@
-// Package metadatalog reads what a Kafka cluster has written down about itself: the
-// metadata log of its controllers, in which every election, every change of an
-// ISR and every fencing stands with its time, and the logs that its brokers print.
+// Package metadatalog parses the logs that a Kafka cluster keeps about itself: the KRaft metadata
+// log, which records every election, ISR change and fencing with a timestamp, and the brokers' text
+// logs.
 package metadatalog
 
 import (
@@ -8,29 +8,29 @@ import (
 	"time"
 )
 
-// NoLeader is the leader of a partition that has none.
+// NoLeader is the leader ID of a partition that has no leader.
 const NoLeader int32 = -1
 
-// Kind is what a Change tells.
+// Kind is the type of a Change.
 type Kind uint8
 
-// Kinds of changes. Which fields a Change has besides At, Offset and Kind stands
-// beside each.
+// Kinds of changes. The comment beside each kind lists the Change fields that it sets in addition
+// to At, Offset and Kind.
 const (
-	TopicCreated        Kind = iota + 1 // Topic, TopicID
-	TopicRemoved                        // Topic, TopicID
-	PartitionRegistered                 // Topic, TopicID, Partition, Registration
-	PartitionChanged                    // the same, and Before
-	BrokerRegistered                    // Broker, BrokerEpoch, Fenced
-	BrokerUnregistered                  // Broker, BrokerEpoch
-	BrokerFenced                        // Broker, BrokerEpoch, Stopping: it was in controlled shutdown
-	BrokerUnfenced                      // Broker, BrokerEpoch
-	BrokerStopping                      // Broker, BrokerEpoch: it is in controlled shutdown
-	ControllerElected                   // Broker: the node that leads the controllers now
-	FeatureSet                          // Feature, Level
+	TopicCreated        Kind = iota + 1 // sets Topic and TopicID
+	TopicRemoved                        // sets Topic and TopicID
+	PartitionRegistered                 // sets Topic, TopicID, Partition and PartitionRegistration
+	PartitionChanged                    // sets Topic, TopicID, Partition, PartitionRegistration and Previous
+	BrokerRegistered                    // sets Broker, BrokerEpoch and Fenced
+	BrokerUnregistered                  // sets Broker and BrokerEpoch
+	BrokerFenced                        // sets Broker, BrokerEpoch and InControlledShutdown
+	BrokerUnfenced                      // sets Broker and BrokerEpoch
+	BrokerStopping                      // controlled shutdown began; sets Broker and BrokerEpoch
+	ControllerElected                   // sets Broker to the new active controller
+	FeatureSet                          // sets Feature and FeatureLevel
 )
 
-// String is the kind in words.
+// String returns a human-readable name for the kind.
 func (k Kind) String() string {
 	switch k {
 	case TopicCreated:
@@ -59,69 +59,74 @@ func (k Kind) String() string {
 	return "unknown"
 }
 
-// A TopicID is a topic's unique id.
+// A TopicID is a topic's UUID.
 type TopicID [16]byte
 
-// A Registration is what the controllers know of a partition. Replicas are broker
-// ids; none of the lists is to be changed.
-type Registration struct {
-	Leader         int32 // NoLeader: none
-	LeaderEpoch    int32
-	PartitionEpoch int32
-	Replicas       []int32 // in order of preference
-	ISR            []int32
-	ELR            []int32 // eligible leader replicas (KIP-966)
-	LastKnownELR   []int32
-	Removing       []int32
-	Adding         []int32
-	Recovering     bool // from an unclean election
+// A PartitionRegistration is the controller's state of a partition. Its slices hold broker IDs and
+// must not be modified.
+type PartitionRegistration struct {
+	Leader           int32 // broker ID, or NoLeader
+	LeaderEpoch      int32
+	PartitionEpoch   int32
+	Replicas         []int32 // in leader preference order
+	ISR              []int32
+	ELR              []int32 // eligible leader replicas (KIP-966)
+	LastKnownELR     []int32
+	RemovingReplicas []int32
+	AddingReplicas   []int32
+	Recovering       bool // the leader is recovering from an unclean election
 }
 
 // A Change is one record of the metadata log.
 type Change struct {
-	// At is when the active controller took the record up, in milliseconds: the
-	// timestamp of its batch, never before that of the change before. It is written
-	// and known to others an append linger later (BatchAccumulator.startNewBatch,
+	// At is when the active controller accepted the record, with millisecond precision. It is the
+	// timestamp of the record's batch, but never earlier than the previous change. The record is
+	// written and visible to other nodes one append linger later (BatchAccumulator.startNewBatch,
 	// maybeResetLinger: controller.quorum.append.linger.ms, 25 ms).
 	At     time.Time
-	Offset int64 // in the metadata log
+	Offset int64 // offset in the metadata log
 	Kind   Kind
 
 	Topic     string
 	TopicID   TopicID
 	Partition int32
-	Registration
-	Before Registration
+	PartitionRegistration
+	Previous PartitionRegistration
 
-	Broker      int32
-	BrokerEpoch int64
-	Fenced      bool
-	Stopping    bool
+	Broker               int32
+	BrokerEpoch          int64
+	Fenced               bool
+	InControlledShutdown bool
 
-	Feature string
-	Level   int16
+	Feature      string
+	FeatureLevel int16
 }
 
-// Election reports whether the change gave its partition another leader, and
-// whether that was unclean: a leader from outside the ISR and the ELR
-// (PartitionRegistration.electionWasClean). A leader that stays, with a new epoch
-// or not, was not elected. A new replica may join the ISR and lead with the same record (KAFKA-19212).
+// Election reports whether the change elected a new partition leader, and whether the election was
+// unclean, meaning that the leader came from outside the ISR and the ELR
+// (PartitionRegistration.electionWasClean). Keeping the same leader is not an election, even with a
+// new epoch. A newly added replica may join the ISR and become leader in the same record
+// (KAFKA-19212).
 func (c *Change) Election() (elected, unclean bool) {
-	if c.Kind != PartitionChanged || c.Leader == NoLeader || c.Leader == c.Before.Leader {
+	if c.Kind != PartitionChanged || c.Leader == NoLeader || c.Leader == c.Previous.Leader {
 		return false, false
 	}
-	return true, !slices.Contains(c.Before.ISR, c.Leader) && !slices.Contains(c.Before.ELR, c.Leader) &&
-		(c.Recovering || !slices.Contains(c.Before.Adding, c.Leader))
+	return true, !slices.Contains(c.Previous.ISR, c.Leader) && !slices.Contains(c.Previous.ELR, c.Leader) &&
+		(c.Recovering || !slices.Contains(c.Previous.AddingReplicas, c.Leader))
 }
 
-// Shrinks reports whether a replica left the ISR, Expands whether one joined it.
-func (c *Change) Shrinks() bool { return c.Kind == PartitionChanged && misses(c.ISR, c.Before.ISR) }
+// ShrinksISR reports whether a replica left the ISR.
+func (c *Change) ShrinksISR() bool {
+	return c.Kind == PartitionChanged && lacksAny(c.ISR, c.Previous.ISR)
+}
 
-// Expands reports whether a replica joined the ISR.
-func (c *Change) Expands() bool { return c.Kind == PartitionChanged && misses(c.Before.ISR, c.ISR) }
+// ExpandsISR reports whether a replica joined the ISR.
+func (c *Change) ExpandsISR() bool {
+	return c.Kind == PartitionChanged && lacksAny(c.Previous.ISR, c.ISR)
+}
 
-// misses reports whether some member of others is not in list.
-func misses(list, others []int32) bool {
+// lacksAny reports whether list lacks at least one element of others.
+func lacksAny(list, others []int32) bool {
 	for _, b := range others {
 		if !slices.Contains(list, b) {
 			return true
@@ -130,15 +135,15 @@ func misses(list, others []int32) bool {
 	return false
 }
 
-// A History is what a metadata log tells.
+// A History is the sequence of changes decoded from a metadata log.
 type History struct {
-	Changes []Change // in the order of the log, which is that of their times
+	Changes []Change // in log order, which is also time order
 }
 
-// Partition is what was registered of a partition at an instant, changes at the
-// instant included; false when there was no such partition.
-func (h *History) Partition(at time.Time, topic string, partition int32) (Registration, bool) {
-	var state Registration
+// PartitionAt returns a partition's registration at the given time, including changes made at
+// exactly that time. It returns false if the partition did not exist.
+func (h *History) PartitionAt(at time.Time, topic string, partition int32) (PartitionRegistration, bool) {
+	var state PartitionRegistration
 	known := false
 	for i := range h.Changes {
 		c := &h.Changes[i]
@@ -152,22 +157,22 @@ func (h *History) Partition(at time.Time, topic string, partition int32) (Regist
 		case c.Kind == TopicRemoved:
 			known = false
 		case (c.Kind == PartitionRegistered || c.Kind == PartitionChanged) && c.Partition == partition:
-			state, known = c.Registration, true
+			state, known = c.PartitionRegistration, true
 		}
 	}
 	return state, known
 }
 
-// A BrokerState is what the controllers know of a broker.
+// A BrokerState is the controller's state of a broker.
 type BrokerState struct {
-	Epoch    int64
-	Fenced   bool
-	Stopping bool // in controlled shutdown
+	Epoch                int64
+	Fenced               bool
+	InControlledShutdown bool
 }
 
-// Broker is what was registered of a broker at an instant, changes at the instant
-// included; false when it was not registered.
-func (h *History) Broker(at time.Time, id int32) (BrokerState, bool) {
+// BrokerAt returns a broker's state at the given time, including changes made at exactly that time.
+// It returns false if the broker was not registered.
+func (h *History) BrokerAt(at time.Time, id int32) (BrokerState, bool) {
 	var state BrokerState
 	known := false
 	for i := range h.Changes {
@@ -180,7 +185,7 @@ func (h *History) Broker(at time.Time, id int32) (BrokerState, bool) {
 		}
 		switch c.Kind { //nolint:exhaustive // the others tell nothing of a broker
 		case BrokerRegistered:
-			state, known = BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, Stopping: c.Stopping}, true
+			state, known = BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}, true
 		case BrokerUnregistered:
 			known = false
 		case BrokerFenced:
@@ -188,16 +193,15 @@ func (h *History) Broker(at time.Time, id int32) (BrokerState, bool) {
 		case BrokerUnfenced:
 			state.Fenced = false
 		case BrokerStopping:
-			state.Stopping = true
+			state.InControlledShutdown = true
 		}
 	}
 	return state, known
 }
 
-// ActiveController is the node that led the controllers at an instant; false
-// before the first election. One that has died meanwhile is still named until
-// another is elected.
-func (h *History) ActiveController(at time.Time) (int32, bool) {
+// ActiveControllerAt returns the ID of the active controller at the given time, or false before the
+// first election. A controller that has died is still returned until its successor is elected.
+func (h *History) ActiveControllerAt(at time.Time) (int32, bool) {
 	node, known := int32(0), false
 	for i := range h.Changes {
 		if h.Changes[i].At.After(at) {

@@ -11,28 +11,29 @@ import (
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 )
 
-func id(n byte) metadatalog.TopicID { return metadatalog.TopicID{n} }
+func topicID(n byte) metadatalog.TopicID { return metadatalog.TopicID{n} }
 
-// aFailover is the log of a cluster whose broker 1, leader of events-0, dies.
-func aFailover() *metadataLog {
-	l := &metadataLog{}
-	l.batch(0, 1<<5, (&message{}).int16(0).int16(2).data, (&message{}).int16(0).int32(101).ids().ids().tags())
-	l.add(1, record(12, 0).text("metadata.version").int16(30).tags(), record(20, 0).tags())
+// failoverLog returns the metadata log of a cluster in which broker 1, the leader of events-0,
+// fails.
+func failoverLog() *logBuilder {
+	l := &logBuilder{}
+	l.appendBatch(0, 1<<5, (&messageBuilder{}).int16(0).int16(2).data, (&messageBuilder{}).int16(0).int32(101).compactInt32Array().compactInt32Array().finishWithTags())
+	l.appendRecords(1, newRecord(12, 0).compactString("metadata.version").int16(30).finishWithTags(), newRecord(20, 0).finishWithTags())
 	for b := int32(1); b <= 3; b++ {
-		l.add(10*int64(b), registerBroker(4, b, int64(100+b), true))
-		l.add(10*int64(b)+1, record(17, 3).int32(b).int64(int64(100+b)).tags(tag(0, small(-1))))
+		l.appendRecords(10*int64(b), registerBrokerRecord(4, b, int64(100+b), true))
+		l.appendRecords(10*int64(b)+1, newRecord(17, 3).int32(b).int64(int64(100+b)).finishWithTags(tag(0, int8Field(-1))))
 	}
-	l.add(100, topicRecord("events", id(1)), partitionRecord(id(1), 0, 1, 1, 2, 3), partitionRecord(id(1), 1, 2, 2, 3, 1))
-	l.add(9000,
-		partitionChange(id(1), 0, tag(0, list(2, 3)), tag(1, number(2))),
-		partitionChange(id(1), 1, tag(0, list(2, 3))),
-		record(17, 3).int32(1).int64(101).tags(tag(0, small(1))))
+	l.appendRecords(100, topicRecord("events", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2, 3), partitionRecord(topicID(1), 1, 2, 2, 3, 1))
+	l.appendRecords(9000,
+		partitionChangeRecord(topicID(1), 0, tag(0, int32ArrayField(2, 3)), tag(1, int32Field(2))),
+		partitionChangeRecord(topicID(1), 1, tag(0, int32ArrayField(2, 3))),
+		newRecord(17, 3).int32(1).int64(101).finishWithTags(tag(0, int8Field(1))))
 	return l
 }
 
-func TestAFailoverIsRead(t *testing.T) {
+func TestDecodeLeaderFailover(t *testing.T) {
 	t.Parallel()
-	h := decode(t, aFailover().data)
+	h := mustDecode(t, failoverLog().data)
 	kinds := make([]metadatalog.Kind, 0, len(h.Changes))
 	for i := range h.Changes {
 		kinds = append(kinds, h.Changes[i].Kind)
@@ -51,207 +52,207 @@ func TestAFailoverIsRead(t *testing.T) {
 	if elected, unclean := change.Election(); !elected || unclean {
 		t.Errorf("the change to leader 2 is an election %v, unclean %v", elected, unclean)
 	}
-	wanted := metadatalog.Registration{
-		Leader: 2, LeaderEpoch: 1, PartitionEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2, 3}, Removing: []int32{}, Adding: []int32{},
+	wanted := metadatalog.PartitionRegistration{
+		Leader: 2, LeaderEpoch: 1, PartitionEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2, 3}, RemovingReplicas: []int32{}, AddingReplicas: []int32{},
 	}
-	if diff := cmp.Diff(wanted, change.Registration); diff != "" {
+	if diff := cmp.Diff(wanted, change.PartitionRegistration); diff != "" {
 		t.Errorf("events-0 after its failover:\n%s", diff)
 	}
-	if !change.At.Equal(ms(9000)) || change.Topic != "events" || !change.Shrinks() || change.Expands() || change.Before.Leader != 1 {
+	if !change.At.Equal(atMillis(9000)) || change.Topic != "events" || !change.ShrinksISR() || change.ExpandsISR() || change.Previous.Leader != 1 {
 		t.Errorf("%+v", change)
 	}
 	other := h.Changes[12]
 	if elected, _ := other.Election(); elected || other.LeaderEpoch != 0 || other.PartitionEpoch != 1 {
 		t.Errorf("a follower that left an ISR: %+v", other)
 	}
-	if h.Changes[1].Feature != "metadata.version" || h.Changes[1].Level != 30 {
+	if h.Changes[1].Feature != "metadata.version" || h.Changes[1].FeatureLevel != 30 {
 		t.Errorf("%+v", h.Changes[1])
 	}
-	if fenced := h.Changes[13]; fenced.Stopping || fenced.Broker != 1 || fenced.BrokerEpoch != 101 {
+	if fenced := h.Changes[13]; fenced.InControlledShutdown || fenced.Broker != 1 || fenced.BrokerEpoch != 101 {
 		t.Errorf("%+v", fenced)
 	}
 }
 
-func TestStatesAtAnInstant(t *testing.T) {
+func TestHistoryReturnsStateAtGivenTime(t *testing.T) {
 	t.Parallel()
-	h := decode(t, aFailover().data)
-	if _, known := h.Partition(ms(99), "events", 0); known {
+	h := mustDecode(t, failoverLog().data)
+	if _, known := h.PartitionAt(atMillis(99), "events", 0); known {
 		t.Error("events-0 is known before it was made")
 	}
 	for at, leader := range map[int64]int32{100: 1, 8999: 1, 9000: 2, 20000: 2} {
-		if s, known := h.Partition(ms(at), "events", 0); !known || s.Leader != leader {
+		if s, known := h.PartitionAt(atMillis(at), "events", 0); !known || s.Leader != leader {
 			t.Errorf("at %d ms events-0 has leader %d, want %d", at, s.Leader, leader)
 		}
 	}
 	for at, fenced := range map[int64]bool{10: true, 11: false, 9000: true} {
-		if b, known := h.Broker(ms(at), 1); !known || b.Fenced != fenced || b.Epoch != 101 {
+		if b, known := h.BrokerAt(atMillis(at), 1); !known || b.Fenced != fenced || b.Epoch != 101 {
 			t.Errorf("at %d ms broker 1 is %+v", at, b)
 		}
 	}
-	if _, known := h.ActiveController(ms(-1)); known {
+	if _, known := h.ActiveControllerAt(atMillis(-1)); known {
 		t.Error("a controller was active before the log began")
 	}
-	if node, _ := h.ActiveController(ms(50)); node != 101 {
+	if node, _ := h.ActiveControllerAt(atMillis(50)); node != 101 {
 		t.Errorf("active controller %d", node)
 	}
 }
 
-func TestMergeOfPartitionChanges(t *testing.T) {
+func TestPartitionChangesAreMerged(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		fields []tagged
-		want   func(r *metadatalog.Registration)
+		fields []taggedField
+		want   func(r *metadatalog.PartitionRegistration)
 	}{
 		"no leader left": {
-			[]tagged{tag(0, list()), tag(1, number(-1)), tag(6, list(2, 3)), tag(7, list(1))},
-			func(r *metadatalog.Registration) {
+			[]taggedField{tag(0, int32ArrayField()), tag(1, int32Field(-1)), tag(6, int32ArrayField(2, 3)), tag(7, int32ArrayField(1))},
+			func(r *metadatalog.PartitionRegistration) {
 				r.Leader, r.LeaderEpoch, r.ISR, r.ELR, r.LastKnownELR = -1, 1, []int32{}, []int32{2, 3}, []int32{1}
 			},
 		},
 		"the leader stays by number": {
-			[]tagged{tag(1, number(-2)), tag(0, list(1))},
-			func(r *metadatalog.Registration) { r.ISR = []int32{1} },
+			[]taggedField{tag(1, int32Field(-2)), tag(0, int32ArrayField(1))},
+			func(r *metadatalog.PartitionRegistration) { r.ISR = []int32{1} },
 		},
 		"the leader stays in a new epoch": {
-			[]tagged{tag(1, number(1))},
-			func(r *metadatalog.Registration) { r.LeaderEpoch = 1 },
+			[]taggedField{tag(1, int32Field(1))},
+			func(r *metadatalog.PartitionRegistration) { r.LeaderEpoch = 1 },
 		},
 		"an unclean election": {
-			[]tagged{tag(0, list(3)), tag(1, number(3)), tag(5, small(1))},
-			func(r *metadatalog.Registration) {
+			[]taggedField{tag(0, int32ArrayField(3)), tag(1, int32Field(3)), tag(5, int8Field(1))},
+			func(r *metadatalog.PartitionRegistration) {
 				r.ISR, r.Leader, r.LeaderEpoch, r.Recovering = []int32{3}, 3, 1, true
 			},
 		},
 		"recovered, and nothing else": {
-			[]tagged{tag(5, small(0))},
-			func(*metadatalog.Registration) {},
+			[]taggedField{tag(5, int8Field(0))},
+			func(*metadatalog.PartitionRegistration) {},
 		},
 		"a null ISR": {
-			[]tagged{tag(0, (&message{}).unsigned(0))},
-			func(*metadatalog.Registration) {},
+			[]taggedField{tag(0, (&messageBuilder{}).uvarint(0))},
+			func(*metadatalog.PartitionRegistration) {},
 		},
 		"another assignment, directories and a field of the future": {
-			[]tagged{
-				tag(2, list(4, 1)), tag(3, list(2)), tag(4, list(4)), tag(8, (&message{}).unsigned(2).uuid(id(3))),
-				tag(99, (&message{}).text("what the future brings")),
+			[]taggedField{
+				tag(2, int32ArrayField(4, 1)), tag(3, int32ArrayField(2)), tag(4, int32ArrayField(4)), tag(8, (&messageBuilder{}).uvarint(2).uuid(topicID(3))),
+				tag(99, (&messageBuilder{}).compactString("what the future brings")),
 			},
-			func(r *metadatalog.Registration) {
-				r.Replicas, r.Removing, r.Adding = []int32{4, 1}, []int32{2}, []int32{4}
+			func(r *metadatalog.PartitionRegistration) {
+				r.Replicas, r.RemovingReplicas, r.AddingReplicas = []int32{4, 1}, []int32{2}, []int32{4}
 			},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			l := &metadataLog{}
-			l.add(0, topicRecord("events", id(1)), partitionRecord(id(1), 0, 1, 1, 2, 3))
-			l.add(5, partitionChange(id(1), 0, c.fields...))
-			h := decode(t, l.data)
-			want := metadatalog.Registration{
-				Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}, Removing: []int32{}, Adding: []int32{}, PartitionEpoch: 1,
+			l := &logBuilder{}
+			l.appendRecords(0, topicRecord("events", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2, 3))
+			l.appendRecords(5, partitionChangeRecord(topicID(1), 0, c.fields...))
+			h := mustDecode(t, l.data)
+			want := metadatalog.PartitionRegistration{
+				Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}, RemovingReplicas: []int32{}, AddingReplicas: []int32{}, PartitionEpoch: 1,
 			}
 			c.want(&want)
-			if diff := cmp.Diff(want, h.Changes[2].Registration); diff != "" {
+			if diff := cmp.Diff(want, h.Changes[2].PartitionRegistration); diff != "" {
 				t.Error(diff)
 			}
 		})
 	}
 }
 
-func TestElections(t *testing.T) {
+func TestElectionDetectsCleanAndUnclean(t *testing.T) {
 	t.Parallel()
-	before := metadatalog.Registration{Leader: 1, ISR: []int32{1, 2}, ELR: []int32{3}}
+	before := metadatalog.PartitionRegistration{Leader: 1, ISR: []int32{1, 2}, ELR: []int32{3}}
 	for _, c := range []struct {
-		leader, was      int32
-		elected, unclean bool
+		leader, previousLeader int32
+		elected, unclean       bool
 	}{
-		{leader: 2, was: 1, elected: true},
-		{leader: 3, was: -1, elected: true},
-		{leader: 4, was: -1, elected: true, unclean: true},
-		{leader: 1, was: 1},
-		{leader: -1, was: 1},
+		{leader: 2, previousLeader: 1, elected: true},
+		{leader: 3, previousLeader: -1, elected: true},
+		{leader: 4, previousLeader: -1, elected: true, unclean: true},
+		{leader: 1, previousLeader: 1},
+		{leader: -1, previousLeader: 1},
 	} {
 		b := before
-		b.Leader = c.was
-		change := metadatalog.Change{Kind: metadatalog.PartitionChanged, Registration: metadatalog.Registration{Leader: c.leader}, Before: b}
+		b.Leader = c.previousLeader
+		change := metadatalog.Change{Kind: metadatalog.PartitionChanged, PartitionRegistration: metadatalog.PartitionRegistration{Leader: c.leader}, Previous: b}
 		if elected, unclean := change.Election(); elected != c.elected || unclean != c.unclean {
-			t.Errorf("from %d to %d: elected %v, unclean %v", c.was, c.leader, elected, unclean)
+			t.Errorf("from %d to %d: elected %v, unclean %v", c.previousLeader, c.leader, elected, unclean)
 		}
 	}
 }
 
-func TestOlderVersions(t *testing.T) {
+func TestDecodeOlderRecordVersions(t *testing.T) {
 	t.Parallel()
 	for version := uint64(0); version <= 4; version++ {
-		l := &metadataLog{}
-		l.add(0, registerBroker(version, 5, 77, true))
-		l.add(1, record(8, 0).int32(5).int64(77).tags()) // UnfenceBrokerRecord
-		l.add(2, record(7, 0).int32(5).int64(77).tags()) // FenceBrokerRecord
-		h := decode(t, l.data)
+		l := &logBuilder{}
+		l.appendRecords(0, registerBrokerRecord(version, 5, 77, true))
+		l.appendRecords(1, newRecord(8, 0).int32(5).int64(77).finishWithTags()) // UnfenceBrokerRecord
+		l.appendRecords(2, newRecord(7, 0).int32(5).int64(77).finishWithTags()) // FenceBrokerRecord
+		h := mustDecode(t, l.data)
 		if len(h.Changes) != 3 || h.Changes[0].BrokerEpoch != 77 || !h.Changes[0].Fenced ||
 			h.Changes[1].Kind != metadatalog.BrokerUnfenced || h.Changes[2].Kind != metadatalog.BrokerFenced {
 			t.Errorf("registration of version %d: %+v", version, h.Changes)
 		}
 	}
-	// PartitionRecord before there were directories and an ELR.
-	l := &metadataLog{}
-	l.add(0, topicRecord("old", id(2)),
-		record(3, 0).int32(0).uuid(id(2)).ids(1, 2).ids(1).ids().ids().int32(1).int32(4).int32(9).tags(tag(0, small(1))))
-	old := decode(t, l.data)
-	if s, _ := old.Partition(ms(0), "old", 0); s.LeaderEpoch != 4 || s.PartitionEpoch != 9 || !s.Recovering {
+	// A version 0 PartitionRecord has no log directories and no ELR.
+	l := &logBuilder{}
+	l.appendRecords(0, topicRecord("old", topicID(2)),
+		newRecord(3, 0).int32(0).uuid(topicID(2)).compactInt32Array(1, 2).compactInt32Array(1).compactInt32Array().compactInt32Array().int32(1).int32(4).int32(9).finishWithTags(tag(0, int8Field(1))))
+	old := mustDecode(t, l.data)
+	if s, _ := old.PartitionAt(atMillis(0), "old", 0); s.LeaderEpoch != 4 || s.PartitionEpoch != 9 || !s.Recovering {
 		t.Errorf("%+v", s)
 	}
 }
 
-func TestAControlledShutdown(t *testing.T) {
+func TestDecodeControlledShutdown(t *testing.T) {
 	t.Parallel()
-	l := aFailover()
-	l.add(9100, record(17, 3).int32(2).int64(102).tags(tag(1, small(1))))
-	l.add(9200, record(17, 3).int32(2).int64(102).tags(tag(1, small(1)))) // the next heartbeat changes nothing
-	l.add(9300, record(17, 3).int32(2).int64(102).tags(tag(0, small(1))))
-	l.add(9400, record(1, 0).int32(3).int64(103).tags()) // UnregisterBrokerRecord
-	h := decode(t, l.data)
+	l := failoverLog()
+	l.appendRecords(9100, newRecord(17, 3).int32(2).int64(102).finishWithTags(tag(1, int8Field(1))))
+	l.appendRecords(9200, newRecord(17, 3).int32(2).int64(102).finishWithTags(tag(1, int8Field(1)))) // a repeated heartbeat changes nothing
+	l.appendRecords(9300, newRecord(17, 3).int32(2).int64(102).finishWithTags(tag(0, int8Field(1))))
+	l.appendRecords(9400, newRecord(1, 0).int32(3).int64(103).finishWithTags()) // UnregisterBrokerRecord
+	h := mustDecode(t, l.data)
 	last := h.Changes[len(h.Changes)-3:]
-	if last[0].Kind != metadatalog.BrokerStopping || last[1].Kind != metadatalog.BrokerFenced || !last[1].Stopping || last[2].Kind != metadatalog.BrokerUnregistered {
+	if last[0].Kind != metadatalog.BrokerStopping || last[1].Kind != metadatalog.BrokerFenced || !last[1].InControlledShutdown || last[2].Kind != metadatalog.BrokerUnregistered {
 		t.Errorf("%+v", last)
 	}
-	if b, _ := h.Broker(ms(9150), 2); !b.Stopping || b.Fenced {
+	if b, _ := h.BrokerAt(atMillis(9150), 2); !b.InControlledShutdown || b.Fenced {
 		t.Errorf("broker 2 while it stops: %+v", b)
 	}
-	if _, known := h.Broker(ms(9400), 3); known {
+	if _, known := h.BrokerAt(atMillis(9400), 3); known {
 		t.Error("broker 3 is still registered")
 	}
 }
 
-func TestTopicsThatGoAndELRsThatAreCleared(t *testing.T) {
+func TestDecodeTopicRemovalAndClearELR(t *testing.T) {
 	t.Parallel()
-	l := &metadataLog{}
-	l.add(0, topicRecord("a", id(1)), partitionRecord(id(1), 0, 1, 1, 2), topicRecord("b", id(2)), partitionRecord(id(2), 0, 1, 1, 2))
+	l := &logBuilder{}
+	l.appendRecords(0, topicRecord("a", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2), topicRecord("b", topicID(2)), partitionRecord(topicID(2), 0, 1, 1, 2))
 	for _, topic := range []byte{1, 2} {
-		l.add(1, partitionChange(id(topic), 0, tag(6, list(2)), tag(0, list(1))))
+		l.appendRecords(1, partitionChangeRecord(topicID(topic), 0, tag(6, int32ArrayField(2)), tag(0, int32ArrayField(1))))
 	}
-	l.add(2, record(28, 0).text("b").tags())
-	l.add(3, record(9, 0).uuid(id(2)).tags())
-	h := decode(t, l.data)
-	if s, _ := h.Partition(ms(2), "a", 0); !slices.Equal(s.ELR, []int32{2}) {
+	l.appendRecords(2, newRecord(28, 0).compactString("b").finishWithTags())
+	l.appendRecords(3, newRecord(9, 0).uuid(topicID(2)).finishWithTags())
+	h := mustDecode(t, l.data)
+	if s, _ := h.PartitionAt(atMillis(2), "a", 0); !slices.Equal(s.ELR, []int32{2}) {
 		t.Errorf("the ELR of a is %v", s.ELR)
 	}
-	if s, _ := h.Partition(ms(2), "b", 0); len(s.ELR) > 0 || s.PartitionEpoch != 2 {
+	if s, _ := h.PartitionAt(atMillis(2), "b", 0); len(s.ELR) > 0 || s.PartitionEpoch != 2 {
 		t.Errorf("b after its ELR was cleared: %+v", s)
 	}
-	if _, known := h.Partition(ms(3), "b", 0); known {
+	if _, known := h.PartitionAt(atMillis(3), "b", 0); known {
 		t.Error("topic b is still there")
 	}
-	l.add(4, record(28, 0).text("").tags())
-	h = decode(t, l.data)
-	if s, _ := h.Partition(ms(4), "a", 0); len(s.ELR) > 0 {
+	l.appendRecords(4, newRecord(28, 0).compactString("").finishWithTags())
+	h = mustDecode(t, l.data)
+	if s, _ := h.PartitionAt(atMillis(4), "a", 0); len(s.ELR) > 0 {
 		t.Errorf("the ELR of a is %v after all were cleared", s.ELR)
 	}
 }
 
-func TestATornTailIsLeftOut(t *testing.T) {
+func TestDecodeIgnoresIncompleteLastBatch(t *testing.T) {
 	t.Parallel()
-	whole := aFailover().data
-	all := len(decode(t, whole).Changes)
+	whole := failoverLog().data
+	all := len(mustDecode(t, whole).Changes)
 	for cut := 1; cut < len(whole); cut++ {
 		h, err := metadatalog.Decode(whole[:len(whole)-cut])
 		if err != nil {
@@ -262,35 +263,35 @@ func TestATornTailIsLeftOut(t *testing.T) {
 		}
 	}
 	padded := append(slices.Clone(whole), make([]byte, 200)...)
-	if n := len(decode(t, padded).Changes); n != all {
+	if n := len(mustDecode(t, padded).Changes); n != all {
 		t.Errorf("with space behind it the log has %d changes, want %d", n, all)
 	}
 }
 
-func TestDamageIsSaid(t *testing.T) {
+func TestDecodeReportsCorruption(t *testing.T) {
 	t.Parallel()
-	change := &metadataLog{}
-	change.add(0, partitionChange(id(1), 0, tag(1, number(2))))
-	fence := &metadataLog{}
-	fence.add(0, record(17, 3).int32(1).int64(1).tags(tag(0, small(1))))
-	short := &metadataLog{}
-	short.add(0, record(2, 0).text("x").data)
-	frame := &metadataLog{}
-	frame.add(0, []byte{2, 2, 0})
-	squeezed := &metadataLog{}
-	squeezed.batch(0, 1, nil, topicRecord("x", id(1)))
-	flipped := aFailover().data
+	change := &logBuilder{}
+	change.appendRecords(0, partitionChangeRecord(topicID(1), 0, tag(1, int32Field(2))))
+	fence := &logBuilder{}
+	fence.appendRecords(0, newRecord(17, 3).int32(1).int64(1).finishWithTags(tag(0, int8Field(1))))
+	short := &logBuilder{}
+	short.appendRecords(0, newRecord(2, 0).compactString("x").data)
+	frame := &logBuilder{}
+	frame.appendRecords(0, []byte{2, 2, 0})
+	compressed := &logBuilder{}
+	compressed.appendBatch(0, 1, nil, topicRecord("x", topicID(1)))
+	flipped := failoverLog().data
 	flipped[len(flipped)-1] ^= 1
-	magic := aFailover().data
+	magic := failoverLog().data
 	magic[16] = 1
-	tiny := aFailover().data
+	tiny := failoverLog().data
 	binary.BigEndian.PutUint32(tiny[8:], 3)
 	for want, log := range map[string][]byte{
 		"not introduced: 01":             change.data,
 		"broker that the log has not":    fence.data,
 		"type 2 and version 0 cannot be": short.data,
 		"envelope version 2":             frame.data,
-		"compression 1":                  squeezed.data,
+		"compression 1":                  compressed.data,
 		"checksum":                       flipped,
 		"record format 1":                magic,
 		"a length of 3":                  tiny,
@@ -301,26 +302,26 @@ func TestDamageIsSaid(t *testing.T) {
 	}
 }
 
-func TestTimesNeverFall(t *testing.T) {
+func TestChangeTimestampsAreMonotonic(t *testing.T) {
 	t.Parallel()
-	l := &metadataLog{}
-	l.add(50, topicRecord("a", id(1)))
-	l.add(20, topicRecord("b", id(2))) // another controller's clock
-	if h := decode(t, l.data); h.Changes[1].At.Before(h.Changes[0].At) {
+	l := &logBuilder{}
+	l.appendRecords(50, topicRecord("a", topicID(1)))
+	l.appendRecords(20, topicRecord("b", topicID(2))) // written by a controller whose clock is behind
+	if h := mustDecode(t, l.data); h.Changes[1].At.Before(h.Changes[0].At) {
 		t.Errorf("%v after %v", h.Changes[1].At, h.Changes[0].At)
 	}
 }
 
-// FuzzDecode reads records of any content behind a log that introduces what they may
-// speak of, in a batch whose checksum is right.
+// FuzzDecode appends arbitrary bytes to a valid log that defines a topic and brokers, either raw or
+// as a record in a batch with a correct checksum.
 func FuzzDecode(f *testing.F) {
-	f.Add(partitionChange(id(1), 0, tag(0, list(2, 3)), tag(1, number(2))), true)
-	f.Add(registerBroker(4, 1, 5, true), true)
-	f.Add(topicRecord("x", id(2)), false)
-	f.Fuzz(func(t *testing.T, content []byte, whole bool) {
-		log := aFailover()
-		if whole {
-			log.add(9500, content)
+	f.Add(partitionChangeRecord(topicID(1), 0, tag(0, int32ArrayField(2, 3)), tag(1, int32Field(2))), true)
+	f.Add(registerBrokerRecord(4, 1, 5, true), true)
+	f.Add(topicRecord("x", topicID(2)), false)
+	f.Fuzz(func(t *testing.T, content []byte, asRecord bool) {
+		log := failoverLog()
+		if asRecord {
+			log.appendRecords(9500, content)
 		} else {
 			log.data = append(log.data, content...)
 		}

@@ -8,9 +8,9 @@ import (
 	"slices"
 )
 
-// Keys of the metadata records that are read, and the newest version of each that
-// Kafka 4.3 writes (metadata/src/main/resources/common/metadata/*.json; 4.0 to 4.2
-// write the same or older ones). Other records are skipped.
+// API keys of the metadata records that are decoded, up to the newest version that Kafka 4.3 writes
+// (metadata/src/main/resources/common/metadata/*.json; 4.0 to 4.2 write the same or older
+// versions). Other records are skipped.
 const (
 	keyRegisterBroker     = 0
 	keyUnregisterBroker   = 1
@@ -25,18 +25,18 @@ const (
 	keyClearELR           = 28
 )
 
-// frameVersion is that of the envelope of every metadata record
+// frameVersion is the version of the envelope around every metadata record
 // (AbstractApiMessageSerde.DEFAULT_FRAME_VERSION).
 const frameVersion = 1
 
-// noLeaderChange is a PartitionChangeRecord's leader when it stays
+// noLeaderChange is the leader value of a PartitionChangeRecord that leaves the leader unchanged
 // (LeaderConstants.NO_LEADER_CHANGE).
 const noLeaderChange int32 = -2
 
-// message reads one metadata record. c has its time and offset.
-func (d *decoder) message(value []byte, c Change) error {
+// decodeMessage decodes and applies one metadata record. The caller has set c.At and c.Offset.
+func (d *decoder) decodeMessage(value []byte, c Change) error {
 	r := &reader{data: value}
-	frame, key, version := r.unsigned(), r.unsigned(), r.unsigned()
+	frame, key, version := r.uvarint(), r.uvarint(), r.uvarint()
 	if r.failed {
 		return errors.New("it has no envelope")
 	}
@@ -46,24 +46,24 @@ func (d *decoder) message(value []byte, c Change) error {
 	var err error
 	switch key {
 	case keyTopic:
-		c.Kind, c.Topic, c.TopicID = TopicCreated, r.text(), r.uuid()
-		d.topics[c.TopicID] = &topic{name: c.Topic, partitions: map[int32]*Registration{}}
-		d.add(c)
+		c.Kind, c.Topic, c.TopicID = TopicCreated, r.compactString(), r.uuid()
+		d.topics[c.TopicID] = &topicState{name: c.Topic, partitions: map[int32]*PartitionRegistration{}}
+		d.addChange(c)
 	case keyRemoveTopic:
-		err = d.removeTopic(r, c)
+		err = d.applyRemoveTopic(r, c)
 	case keyPartition:
-		err = d.partition(r, version, c)
+		err = d.applyPartitionRecord(r, version, c)
 	case keyPartitionChange:
-		err = d.partitionChange(r, c)
+		err = d.applyPartitionChange(r, c)
 	case keyFeatureLevel:
-		c.Kind, c.Feature, c.Level = FeatureSet, r.text(), r.int16()
-		d.add(c)
+		c.Kind, c.Feature, c.FeatureLevel = FeatureSet, r.compactString(), r.int16()
+		d.addChange(c)
 	case keyRegisterBroker:
-		d.registerBroker(r, version, c)
+		d.applyRegisterBroker(r, version, c)
 	case keyClearELR:
-		d.clearELR(r.text(), c)
+		d.clearELR(r.compactString(), c)
 	default:
-		err = d.brokerChange(key, r, c)
+		err = d.applyBrokerChange(key, r, c)
 	}
 	if err == nil && r.failed {
 		err = fmt.Errorf("a record of type %d and version %d cannot be read", key, version)
@@ -71,7 +71,7 @@ func (d *decoder) message(value []byte, c Change) error {
 	return err
 }
 
-func (d *decoder) removeTopic(r *reader, c Change) error {
+func (d *decoder) applyRemoveTopic(r *reader, c Change) error {
 	c.Kind, c.TopicID = TopicRemoved, r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
@@ -79,29 +79,29 @@ func (d *decoder) removeTopic(r *reader, c Change) error {
 	}
 	c.Topic = t.name
 	delete(d.topics, c.TopicID)
-	d.add(c)
+	d.addChange(c)
 	return nil
 }
 
-// partition reads a PartitionRecord.
-func (d *decoder) partition(r *reader, version uint64, c Change) error {
+// applyPartitionRecord decodes a PartitionRecord and registers the partition.
+func (d *decoder) applyPartitionRecord(r *reader, version uint64, c Change) error {
 	const recoveringTag, elrTag, lastKnownTag = 0, 1, 2
 	c.Kind, c.Partition, c.TopicID = PartitionRegistered, r.int32(), r.uuid()
-	s := &Registration{Replicas: r.ids(), ISR: r.ids(), Removing: r.ids(), Adding: r.ids(), Leader: r.int32()}
+	s := &PartitionRegistration{Replicas: r.compactInt32Array(), ISR: r.compactInt32Array(), RemovingReplicas: r.compactInt32Array(), AddingReplicas: r.compactInt32Array(), Leader: r.int32()}
 	s.LeaderEpoch, s.PartitionEpoch = r.int32(), r.int32()
 	if version >= 1 {
-		for range max(0, r.length()) {
+		for range max(0, r.compactLength()) {
 			r.uuid() // the log directory of each replica
 		}
 	}
-	r.tagged(func(tag uint64, field *reader) {
+	r.readTaggedFields(func(tag uint64, field *reader) {
 		switch tag {
 		case recoveringTag:
 			s.Recovering = field.int8() == 1
 		case elrTag:
-			s.ELR = field.ids()
+			s.ELR = field.compactInt32Array()
 		case lastKnownTag:
-			s.LastKnownELR = field.ids()
+			s.LastKnownELR = field.compactInt32Array()
 		}
 	})
 	t, known := d.topics[c.TopicID]
@@ -109,16 +109,16 @@ func (d *decoder) partition(r *reader, version uint64, c Change) error {
 		return fmt.Errorf("it registers a partition of a topic that the log has not introduced: %x", c.TopicID)
 	}
 	t.partitions[c.Partition] = s
-	c.Topic, c.Registration = t.name, *s
-	d.add(c)
+	c.Topic, c.PartitionRegistration = t.name, *s
+	d.addChange(c)
 	return nil
 }
 
-// partitionChange reads a PartitionChangeRecord and merges it into what was
-// registered (PartitionRegistration.merge): a field that is there replaces the old
-// value, a leader that is there, be it the same, begins a leader epoch, and every
-// change a partition epoch.
-func (d *decoder) partitionChange(r *reader, c Change) error {
+// applyPartitionChange decodes a PartitionChangeRecord and merges it into the partition's
+// registration (PartitionRegistration.merge). Each field that is present replaces the old value. A
+// leader field increments the leader epoch even if the leader is unchanged, and every change
+// increments the partition epoch.
+func (d *decoder) applyPartitionChange(r *reader, c Change) error {
 	c.Kind, c.Partition, c.TopicID = PartitionChanged, r.int32(), r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
@@ -129,50 +129,50 @@ func (d *decoder) partitionChange(r *reader, c Change) error {
 		return fmt.Errorf("it changes a partition that the log has not introduced: %s-%d", t.name, c.Partition)
 	}
 	before := *s
-	r.tagged(func(tag uint64, field *reader) { mergeField(s, tag, field) })
+	r.readTaggedFields(func(tag uint64, field *reader) { mergeField(s, tag, field) })
 	s.PartitionEpoch++
-	c.Topic, c.Before, c.Registration = t.name, before, *s
-	d.add(c)
+	c.Topic, c.Previous, c.PartitionRegistration = t.name, before, *s
+	d.addChange(c)
 	return nil
 }
 
-// mergeField takes one tagged field of a PartitionChangeRecord over. The log
-// directories, tag 8, are not of interest.
-func mergeField(s *Registration, tag uint64, field *reader) {
+// mergeField applies one tagged field of a PartitionChangeRecord to s. Tag 8, the log directories,
+// is ignored.
+func mergeField(s *PartitionRegistration, tag uint64, field *reader) {
 	switch tag {
 	case 0:
-		replace(&s.ISR, field)
+		replaceUnlessNull(&s.ISR, field)
 	case 1:
 		if leader := field.int32(); leader != noLeaderChange {
 			s.Leader = leader
 			s.LeaderEpoch++
 		}
 	case 2:
-		replace(&s.Replicas, field)
+		replaceUnlessNull(&s.Replicas, field)
 	case 3:
-		replace(&s.Removing, field)
+		replaceUnlessNull(&s.RemovingReplicas, field)
 	case 4:
-		replace(&s.Adding, field)
+		replaceUnlessNull(&s.AddingReplicas, field)
 	case 5:
 		if state := field.int8(); state >= 0 {
 			s.Recovering = state == 1
 		}
 	case 6:
-		replace(&s.ELR, field)
+		replaceUnlessNull(&s.ELR, field)
 	case 7:
-		replace(&s.LastKnownELR, field)
+		replaceUnlessNull(&s.LastKnownELR, field)
 	}
 }
 
-// replace takes a list over, unless it is null, which means no change.
-func replace(list *[]int32, field *reader) {
-	if ids := field.ids(); ids != nil {
+// replaceUnlessNull overwrites list with the field's value. A null field means no change.
+func replaceUnlessNull(list *[]int32, field *reader) {
+	if ids := field.compactInt32Array(); ids != nil {
 		*list = ids
 	}
 }
 
-// clearELR empties the ELRs of a topic, or of all with the name "", as a change of
-// min.insync.replicas does (TopicDelta.maybeClearElr).
+// clearELR clears the ELRs of a topic, or of all topics if name is "". Kafka does this when
+// min.insync.replicas changes (TopicDelta.maybeClearElr).
 func (d *decoder) clearELR(name string, c Change) {
 	c.Kind = PartitionChanged
 	byID := func(a, b TopicID) int { return bytes.Compare(a[:], b[:]) }
@@ -186,49 +186,49 @@ func (d *decoder) clearELR(name string, c Change) {
 			if len(s.ELR) == 0 && len(s.LastKnownELR) == 0 {
 				continue
 			}
-			c.Topic, c.TopicID, c.Partition, c.Before = t.name, id, p, *s
+			c.Topic, c.TopicID, c.Partition, c.Previous = t.name, id, p, *s
 			s.ELR, s.LastKnownELR = nil, nil
 			s.PartitionEpoch++
-			c.Registration = *s
-			d.add(c)
+			c.PartitionRegistration = *s
+			d.addChange(c)
 		}
 	}
 }
 
-// registerBroker reads a RegisterBrokerRecord.
-func (d *decoder) registerBroker(r *reader, version uint64, c Change) {
+// applyRegisterBroker decodes a RegisterBrokerRecord and registers the broker.
+func (d *decoder) applyRegisterBroker(r *reader, version uint64, c Change) {
 	c.Kind, c.Broker = BrokerRegistered, r.int32()
 	if version >= 2 {
-		r.int8() // whether it comes from ZooKeeper
+		r.int8() // IsMigratingZkBroker flag
 	}
-	r.uuid() // of this life of the process
+	r.uuid() // incarnation ID
 	c.BrokerEpoch = r.int64()
 	skip := func(uint64, *reader) {}
-	for range max(0, r.length()) { // endpoints
-		r.text()  // name
-		r.text()  // host
-		r.int16() // port
-		r.int16() // security protocol
-		r.tagged(skip)
+	for range max(0, r.compactLength()) { // skip the endpoints
+		r.compactString() // listener name
+		r.compactString() // host
+		r.int16()         // port
+		r.int16()         // security protocol
+		r.readTaggedFields(skip)
 	}
-	for range max(0, r.length()) { // features
-		r.text()
+	for range max(0, r.compactLength()) { // skip the supported features
+		r.compactString()
 		r.int16()
 		r.int16()
-		r.tagged(skip)
+		r.readTaggedFields(skip)
 	}
-	r.text() // rack
+	r.compactString() // rack
 	c.Fenced = r.int8() != 0
 	if version >= 1 {
-		c.Stopping = r.int8() != 0
+		c.InControlledShutdown = r.int8() != 0
 	}
-	d.brokers[c.Broker] = &BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, Stopping: c.Stopping}
-	d.add(c)
+	d.brokers[c.Broker] = &BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}
+	d.addChange(c)
 }
 
-// brokerChange reads what changes a broker's registration, and skips what the
-// package does not know.
-func (d *decoder) brokerChange(key uint64, r *reader, c Change) error {
+// applyBrokerChange decodes and applies a record that changes a broker's registration. Records with
+// other keys are skipped.
+func (d *decoder) applyBrokerChange(key uint64, r *reader, c Change) error {
 	const fencedTag, stoppingTag = 0, 1
 	fenced, stopping := int8(0), int8(0)
 	switch key {
@@ -245,14 +245,14 @@ func (d *decoder) brokerChange(key uint64, r *reader, c Change) error {
 	case keyUnregisterBroker:
 		delete(d.brokers, c.Broker)
 		c.Kind = BrokerUnregistered
-		d.add(c)
+		d.addChange(c)
 		return nil
 	case keyFenceBroker:
 		fenced = 1
 	case keyUnfenceBroker:
 		fenced = -1
 	case keyRegistrationChange:
-		r.tagged(func(tag uint64, field *reader) {
+		r.readTaggedFields(func(tag uint64, field *reader) {
 			switch tag {
 			case fencedTag:
 				fenced = field.int8()
@@ -261,22 +261,22 @@ func (d *decoder) brokerChange(key uint64, r *reader, c Change) error {
 			}
 		})
 	}
-	if stopping == 1 && !b.Stopping {
-		b.Stopping = true
+	if stopping == 1 && !b.InControlledShutdown {
+		b.InControlledShutdown = true
 		stop := c
 		stop.Kind = BrokerStopping
-		d.add(stop)
+		d.addChange(stop)
 	}
-	// 1: fenced, -1: unfenced (BrokerRegistrationFencingChange).
+	// The value 1 means fence and -1 means unfence (BrokerRegistrationFencingChange).
 	switch {
 	case fenced == 1 && !b.Fenced:
 		b.Fenced = true
-		c.Kind, c.Stopping = BrokerFenced, b.Stopping
-		d.add(c)
+		c.Kind, c.InControlledShutdown = BrokerFenced, b.InControlledShutdown
+		d.addChange(c)
 	case fenced == -1 && b.Fenced:
 		b.Fenced = false
 		c.Kind = BrokerUnfenced
-		d.add(c)
+		d.addChange(c)
 	}
 	return nil
 }

@@ -2,14 +2,14 @@ package metadatalog
 
 import "encoding/binary"
 
-// A reader takes values off the front of a message. After the first that is not
-// there it has failed, and returns zeros.
+// A reader decodes Kafka protocol values from the front of a byte slice. After the first failed
+// read it sets failed and returns zero values.
 type reader struct {
 	data   []byte
 	failed bool
 }
 
-// bytes takes n bytes; none if n is negative, which is how a null is written.
+// bytes reads n bytes. A negative n encodes null, for which it returns nil.
 func (r *reader) bytes(n int64) []byte {
 	if n < 0 {
 		return nil
@@ -51,8 +51,8 @@ func (r *reader) int64() int64 {
 	return 0
 }
 
-// unsigned takes an unsigned varint.
-func (r *reader) unsigned() uint64 {
+// uvarint reads an unsigned varint.
+func (r *reader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.data)
 	if n <= 0 || r.failed {
 		r.failed, r.data = true, nil
@@ -62,19 +62,20 @@ func (r *reader) unsigned() uint64 {
 	return v
 }
 
-// varint takes a zigzag varint of 32 bits, as records have.
+// varint reads a 32-bit zigzag varint, as used in records.
 func (r *reader) varint() int64 { return int64(int32(r.varlong())) }
 
-// varlong takes a zigzag varint of 64 bits.
+// varlong reads a 64-bit zigzag varint.
 func (r *reader) varlong() int64 {
-	v := r.unsigned()
+	v := r.uvarint()
 	return int64(v>>1) ^ -int64(v&1)
 }
 
-// length takes the length of a compact string, array or bytes: one more than it
-// is, 0 for null, which returns -1. A length that cannot be is a failure.
-func (r *reader) length() int64 {
-	n := int64(r.unsigned()) - 1
+// compactLength reads the length of a compact string, array or byte string, which is encoded as the
+// length plus one. It returns -1 for null. A length that exceeds the remaining data makes the
+// reader fail.
+func (r *reader) compactLength() int64 {
+	n := int64(r.uvarint()) - 1
 	if n > int64(len(r.data)) {
 		r.failed, r.data = true, nil
 		return -1
@@ -82,12 +83,12 @@ func (r *reader) length() int64 {
 	return n
 }
 
-// text takes a compact string; "" for null.
-func (r *reader) text() string { return string(r.bytes(r.length())) }
+// compactString reads a compact string. It returns "" for null.
+func (r *reader) compactString() string { return string(r.bytes(r.compactLength())) }
 
-// ids takes a compact array of 32-bit integers; nil for null, else not nil.
-func (r *reader) ids() []int32 {
-	n := r.length()
+// compactInt32Array reads a compact array of 32-bit integers. The result is nil only for null.
+func (r *reader) compactInt32Array() []int32 {
+	n := r.compactLength()
 	if n < 0 {
 		return nil
 	}
@@ -98,18 +99,18 @@ func (r *reader) ids() []int32 {
 	return list
 }
 
-// uuid takes a topic's or another id.
+// uuid reads a 16-byte UUID, such as a topic ID.
 func (r *reader) uuid() (id TopicID) {
 	copy(id[:], r.bytes(int64(len(id))))
 	return id
 }
 
-// tagged takes the tagged fields at the end of a message and shows each to visit,
-// which reads those that it knows; others are skipped.
-func (r *reader) tagged(visit func(tag uint64, field *reader)) {
-	for n := r.unsigned(); n > 0 && !r.failed; n-- {
-		tag := r.unsigned()
-		field := reader{data: r.bytes(int64(r.unsigned()))}
+// readTaggedFields reads the tagged fields at the end of a message and calls visit for each. visit
+// may ignore tags that it does not recognize.
+func (r *reader) readTaggedFields(visit func(tag uint64, field *reader)) {
+	for n := r.uvarint(); n > 0 && !r.failed; n-- {
+		tag := r.uvarint()
+		field := reader{data: r.bytes(int64(r.uvarint()))}
 		if r.failed {
 			return
 		}

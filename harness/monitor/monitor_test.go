@@ -18,16 +18,17 @@ import (
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
 )
 
-// A day is what an exporter has seen of a cluster, minute by minute: one topic whose traffic swings, and a group of
-// four members that take 2 ms for a record and were all away for half an hour.
-func day(until time.Time, cluster string) string {
+// exporterDataForDay returns a day of exporter samples, one per minute. They describe one topic
+// with sinusoidal traffic and a group of four consumers that need 2 ms per record and were all down
+// for half an hour.
+func exporterDataForDay(until time.Time, cluster string) string {
 	var out strings.Builder
 	written, read := 0.0, 0.0
 	const minutes, members, capacity = 24*60 + 10, 4, 4 / 0.002 * 60
 	for i := range minutes {
 		at := until.Add(time.Duration(i-minutes+1) * time.Minute)
 		written += 60 * trafficAt(at)
-		if away := i > 600 && i <= 630; !away {
+		if isDown := i > 600 && i <= 630; !isDown {
 			read = min(written, read+capacity)
 		}
 		for partition := range 2 {
@@ -41,14 +42,14 @@ func day(until time.Time, cluster string) string {
 	return out.String()
 }
 
-// trafficAt is how many records a second came in.
+// trafficAt returns the incoming records per second at the given time.
 func trafficAt(at time.Time) float64 {
 	return 1000 + 500*math.Sin(2*math.Pi*at.Sub(at.Truncate(24*time.Hour)).Hours()/24)
 }
 
-// realPrometheus scrapes an exporter that answers text. Without the program the test is skipped, or fails where
-// KAFKASIM_REQUIRE_PROMETHEUS=1 says that it must be there.
-func realPrometheus(t *testing.T, text string) (address string) {
+// startRealPrometheus starts a Prometheus that scrapes an exporter serving text. If Prometheus is
+// not installed, it skips the test, or fails it if KAFKASIM_REQUIRE_PROMETHEUS=1.
+func startRealPrometheus(t *testing.T, text string) (address string) {
 	t.Helper()
 	program, err := exec.LookPath("prometheus")
 	switch {
@@ -61,8 +62,9 @@ func realPrometheus(t *testing.T, text string) (address string) {
 	}
 	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, text) }))
 	t.Cleanup(exporter.Close)
-	// A day comes in at once, so that each series begins long before the last one ended.
-	config := logintest.File(t, "prometheus.yml", []byte(`
+	// One scrape delivers a whole day, so each series starts long before the previous one ends.
+	// Allow out-of-order samples.
+	config := logintest.WriteTempFile(t, "prometheus.yml", []byte(`
 global: {scrape_interval: 1s}
 storage: {tsdb: {out_of_order_time_window: 48h}}
 scrape_configs: [{job_name: kafka, static_configs: [{targets: ["`+exporter.Listener.Addr().String()+`"]}]}]
@@ -83,26 +85,26 @@ scrape_configs: [{job_name: kafka, static_configs: [{targets: ["`+exporter.Liste
 	}
 	t.Cleanup(func() {
 		stop()
-		_ = process.Wait() // it was killed
+		_ = process.Wait() // Wait returns an error because the process was killed
 	})
 	return "http://" + address
 }
 
-// TestRealPrometheus: what an exporter has told a Prometheus comes back as the traffic, the lag, the members and the
-// work of a group.
+// TestRealPrometheus checks that a topic's traffic and a group's lag, size and processing time are
+// recovered from samples scraped by a real Prometheus.
 func TestRealPrometheus(t *testing.T) {
 	now := time.Now().Truncate(time.Minute)
-	address := realPrometheus(t, day(now, "a")+day(now, "b"))
-	p, err := At(address, "", "")
+	address := startRealPrometheus(t, exporterDataForDay(now, "a")+exporterDataForDay(now, "b"))
+	p, err := NewPrometheus(address, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	q := Question{Until: now, For: 24 * time.Hour, Topics: []string{"events", "other"}, Groups: []string{"billing"}, Brokers: 3, Labels: `cluster="a"`}
-	var past *Past
-	for past == nil || len(past.Untold) > 0 { // until it has scraped
-		if past, err = Ask(t.Context(), p, q); err != nil {
+	q := HistoryRequest{Until: now, Duration: 24 * time.Hour, Topics: []string{"events", "other"}, Groups: []string{"billing"}, BrokerCount: 3, Labels: `cluster="a"`}
+	var history *History
+	for history == nil || len(history.MissingData) > 0 { // poll until the first scrape is done
+		if history, err = FetchHistory(t.Context(), p, q); err != nil {
 			t.Log(err)
-			past = nil
+			history = nil
 		}
 		select {
 		case <-t.Context().Done():
@@ -110,42 +112,41 @@ func TestRealPrometheus(t *testing.T) {
 		case <-time.After(300 * time.Millisecond):
 		}
 	}
-	for i := 2; i < past.Len(); i++ { // the first counters have nothing before them
-		// A growth over five minutes is the rate in their middle.
-		at := past.Begins.Add(time.Duration(i)*past.Every - past.Every/2)
-		if got, want := past.Traffic["events"][i], trafficAt(at); math.Abs(got/want-1) > 0.01 {
+	for i := 2; i < history.Len(); i++ { // the first counter samples have no predecessor
+		// A five-minute rate equals the instantaneous rate at the middle of the window.
+		at := history.Start.Add(time.Duration(i)*history.Step - history.Step/2)
+		if got, want := history.Traffic["events"][i], trafficAt(at); math.Abs(got/want-1) > 0.01 {
 			t.Errorf("%v: %.0f records a second, want %.0f", at, got, want)
 		}
 	}
-	if past.Every != 5*time.Minute || len(past.Traffic) != 1 || past.Members["billing"][100] != 4 {
-		t.Errorf("every %v, %d topics, members %v", past.Every, len(past.Traffic), past.Members)
+	if history.Step != 5*time.Minute || len(history.Traffic) != 1 || history.Members["billing"][100] != 4 {
+		t.Errorf("every %v, %d topics, members %v", history.Step, len(history.Traffic), history.Members)
 	}
-	work, known := past.Work("billing", []string{"events"}, 9, 12)
-	if !known || math.Abs(work.Time.Seconds()/0.002-1) > 0.002 || work.Least > work.Time || work.Most < work.Time {
+	work, known := history.EstimateProcessingTime("billing", []string{"events"}, 9, 12)
+	if !known || math.Abs(work.Median.Seconds()/0.002-1) > 0.002 || work.P5 > work.Median || work.P95 < work.Median {
 		t.Errorf("a record takes %+v, want 2 ms", work)
 	}
 	q.Labels = ""
-	if _, err := Ask(t.Context(), p, q); err == nil || !strings.Contains(err.Error(), "kafka_topic_partition_current_offset of events several times") {
+	if _, err := FetchHistory(t.Context(), p, q); err == nil || !strings.Contains(err.Error(), "kafka_topic_partition_current_offset of events several times") {
 		t.Errorf("of two clusters: %v", err)
 	}
 }
 
-// TestLogins: what a file has is a bearer token, or a name with a password.
-func TestLogins(t *testing.T) {
+func TestBearerAndBasicAuthHeaders(t *testing.T) {
 	t.Parallel()
-	var shown string
+	var authHeader string
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		shown = r.Header.Get("Authorization")
+		authHeader = r.Header.Get("Authorization")
 		_, _ = io.WriteString(w, `{"data": {"resultType": "matrix", "result": []}}`)
 	}))
 	t.Cleanup(server.Close)
 	for login, want := range map[string]string{"": "", "eyJ.a.b\n": "Bearer eyJ.a.b", "ops:pass:word\n": "Basic b3BzOnBhc3M6d29yZA=="} {
-		p, err := At(server.URL+"/prometheus", login, "")
+		p, err := NewPrometheus(server.URL+"/prometheus", login, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := p.ask(t.Context(), span{time.Now(), time.Now(), time.Second}, "up"); err != nil || shown != want {
-			t.Errorf("%q shows %q, %v; want %q", login, shown, err, want)
+		if _, err := p.queryRange(t.Context(), timeRange{time.Now(), time.Now(), time.Second}, "up"); err != nil || authHeader != want {
+			t.Errorf("%q shows %q, %v; want %q", login, authHeader, err, want)
 		}
 	}
 }

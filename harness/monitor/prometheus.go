@@ -15,48 +15,48 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// maxAnswer bounds what is read of one answer, in bytes.
-const maxAnswer = 256 << 20
+// maxResponseBytes limits how much of one response is read.
+const maxResponseBytes = 256 << 20
 
-// queryPath is the endpoint for range queries, below the server's URL.
+// queryPath is the endpoint for range queries, relative to the server's URL.
 const queryPath = "api/v1/query_range"
 
-// A Prometheus is one that can be asked, or what speaks as it does.
+// A Prometheus is a client for the HTTP API of Prometheus or a compatible server.
 type Prometheus struct {
-	at     *url.URL
-	login  string // a token, or NAME:PASSWORD; "" for none
-	tenant string // sent as X-Scope-OrgID; "" for none
+	baseURL *url.URL
+	login   string // bearer token or NAME:PASSWORD; "" for no authentication
+	tenant  string // sent as X-Scope-OrgID; "" for none
 
-	warnings []string // from the responses so far, without duplicates
+	warnings []string // from all responses so far, deduplicated
 }
 
-// At is the Prometheus at a URL. A login is a bearer token, or a name and a password with a colon between them.
-// The tenant is for multi-tenant servers such as Mimir and Cortex, and may be empty.
-func At(address, login, tenant string) (*Prometheus, error) {
-	at, err := url.Parse(address)
+// NewPrometheus returns a client for the server at the given URL. The login is a bearer token or
+// NAME:PASSWORD. The tenant is for multi-tenant servers such as Mimir and Cortex, and may be empty.
+func NewPrometheus(address, login, tenant string) (*Prometheus, error) {
+	baseURL, err := url.Parse(address)
 	switch {
-	case err != nil || at.Host == "" || at.Scheme != "http" && at.Scheme != "https":
+	case err != nil || baseURL.Host == "" || baseURL.Scheme != "http" && baseURL.Scheme != "https":
 		return nil, errors.New("--prometheus takes a URL such as http://prometheus:9090")
-	case at.User != nil || at.RawQuery != "":
+	case baseURL.User != nil || baseURL.RawQuery != "":
 		return nil, errors.New("--prometheus takes a URL without a login in it; --prometheus-login names a file that has it")
 	case strings.ContainsFunc(tenant, func(r rune) bool { return r <= ' ' || r > '~' }):
 		return nil, errors.New("--prometheus-tenant takes an ID of printable ASCII characters without spaces, such as team-a")
 	}
-	return &Prometheus{at: at, login: strings.TrimSpace(login), tenant: tenant}, nil
+	return &Prometheus{baseURL: baseURL, login: strings.TrimSpace(login), tenant: tenant}, nil
 }
 
-// ask asks for the values of a query at the times of a span.
-func (p *Prometheus) ask(ctx context.Context, s span, query string) ([]timeseries.Series, error) {
+// queryRange evaluates a PromQL query over a time range.
+func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) ([]timeseries.Series, error) {
 	form := url.Values{
-		"query": {query}, "step": {strconv.FormatFloat(s.every.Seconds(), 'f', -1, 64)},
+		"query": {query}, "step": {strconv.FormatFloat(s.step.Seconds(), 'f', -1, 64)},
 		"start": {strconv.FormatInt(s.from.Unix(), 10)}, "end": {strconv.FormatInt(s.to.Unix(), 10)},
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.at.JoinPath(queryPath).String(), strings.NewReader(form.Encode()))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.baseURL.JoinPath(queryPath).String(), strings.NewReader(form.Encode()))
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	if name, password, both := strings.Cut(p.login, ":"); both {
+	if name, password, isBasicAuth := strings.Cut(p.login, ":"); isBasicAuth {
 		request.SetBasicAuth(name, password)
 	} else if p.login != "" {
 		request.Header.Set("Authorization", "Bearer "+p.login)
@@ -64,31 +64,31 @@ func (p *Prometheus) ask(ctx context.Context, s span, query string) ([]timeserie
 	if p.tenant != "" {
 		request.Header.Set("X-Scope-OrgID", p.tenant)
 	}
-	answer, err := (&http.Client{CheckRedirect: followPOSTRedirects}).Do(request)
+	response, err := (&http.Client{CheckRedirect: followPOSTRedirects}).Do(request)
 	if err != nil {
-		if whole, is := errors.AsType[*url.Error](err); is {
-			err = whole.Err
+		if urlErr, ok := errors.AsType[*url.Error](err); ok {
+			err = urlErr.Err
 		}
-		return nil, fmt.Errorf("no Prometheus answers at %s: %w", p.at.Host, err)
+		return nil, fmt.Errorf("no Prometheus answers at %s: %w", p.baseURL.Host, err)
 	}
-	defer func() { _ = answer.Body.Close() }() // it was only read
-	text, err := io.ReadAll(io.LimitReader(answer.Body, maxAnswer))
+	defer func() { _ = response.Body.Close() }() // closing a body that was only read cannot lose data
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	switch {
-	case answer.StatusCode/100 != 2:
-		return nil, p.statusError(answer, text)
+	case response.StatusCode/100 != 2:
+		return nil, p.statusError(response, text)
 	case err != nil:
-		return nil, fmt.Errorf("the answer of Prometheus at %s broke off: %w", p.at.Host, err)
-	case len(text) == maxAnswer:
-		return nil, fmt.Errorf("the response of Prometheus at %s exceeds %d MiB; select fewer series with --prometheus-labels", p.at.Host, maxAnswer>>20)
+		return nil, fmt.Errorf("the answer of Prometheus at %s broke off: %w", p.baseURL.Host, err)
+	case len(text) == maxResponseBytes:
+		return nil, fmt.Errorf("the response of Prometheus at %s exceeds %d MiB; select fewer series with --prometheus-labels", p.baseURL.Host, maxResponseBytes>>20)
 	case !json.Valid(text):
-		return nil, fmt.Errorf("the server at %s returned HTTP %d, but not JSON; check that --prometheus is the URL of the API and not of a login page", p.at.Host, answer.StatusCode)
+		return nil, fmt.Errorf("the server at %s returned HTTP %d, but not JSON; check that --prometheus is the URL of the API and not of a login page", p.baseURL.Host, response.StatusCode)
 	}
 	all, warnings, err := timeseries.ReadSeries(string(text))
 	if err != nil {
-		return nil, fmt.Errorf("Prometheus at %s: %s", p.at.Host, p.excerpt(err.Error()))
+		return nil, fmt.Errorf("Prometheus at %s: %s", p.baseURL.Host, p.sanitize(err.Error()))
 	}
 	for _, w := range warnings {
-		if w = p.excerpt(w); !slices.Contains(p.warnings, w) {
+		if w = p.sanitize(w); !slices.Contains(p.warnings, w) {
 			p.warnings = append(p.warnings, w)
 		}
 	}

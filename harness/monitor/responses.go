@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// followPOSTRedirects follows only the redirects that repeat a request (307 and 308). The others
-// would turn the query into a GET without parameters.
+// followPOSTRedirects follows only the redirects that preserve the POST method (307 and 308). Other
+// redirects would turn the query into a GET without parameters.
 func followPOSTRedirects(next *http.Request, earlier []*http.Request) error {
 	const maxRedirects = 10
 	if next.Method != http.MethodPost || len(earlier) >= maxRedirects {
@@ -21,24 +21,24 @@ func followPOSTRedirects(next *http.Request, earlier []*http.Request) error {
 
 // statusError describes a response whose status is not 2xx.
 func (p *Prometheus) statusError(response *http.Response, body []byte) error {
-	code, reason := response.StatusCode, p.excerpt(reasonIn(body))
-	status := strings.TrimSpace(fmt.Sprintf("Prometheus at %s returned HTTP %d %s", p.at.Host, code, http.StatusText(code)))
+	code, reason := response.StatusCode, p.sanitize(errorTextIn(body))
+	status := strings.TrimSpace(fmt.Sprintf("Prometheus at %s returned HTTP %d %s", p.baseURL.Host, code, http.StatusText(code)))
 	if target, err := response.Location(); err == nil && code/100 == 3 {
-		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path} // the rest may contain credentials
+		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path} // other parts of the URL may contain credentials
 		if base, isAPI := strings.CutSuffix(shown.String(), "/"+queryPath); isAPI {
-			return fmt.Errorf("%s, a redirect to %s; use --prometheus %s", status, p.excerpt(shown.String()), p.excerpt(base))
+			return fmt.Errorf("%s, a redirect to %s; use --prometheus %s", status, p.sanitize(shown.String()), p.sanitize(base))
 		}
-		return fmt.Errorf("%s, a redirect to %s; check the URL, and use --prometheus-login if this is a login page", status, p.excerpt(shown.String()))
+		return fmt.Errorf("%s, a redirect to %s; check the URL, and use --prometheus-login if this is a login page", status, p.sanitize(shown.String()))
 	}
 	if reason != "" {
 		status += ": " + reason
 	}
 	switch denied := code == http.StatusUnauthorized || code == http.StatusForbidden; {
-	case p.tenant == "" && strings.Contains(strings.ToLower(reason), "no org id"): // Mimir and Cortex
+	case p.tenant == "" && strings.Contains(strings.ToLower(reason), "no org id"): // error text of Mimir and Cortex
 		return fmt.Errorf("%s; it requires a tenant, so add --prometheus-tenant ID", status)
 	case denied && p.tenant == "":
 		return fmt.Errorf("Prometheus at %s refuses the login (%d); --prometheus-login names a file with a bearer token, or with NAME:PASSWORD. "+
-			"A multi-tenant server also needs --prometheus-tenant ID", p.at.Host, code)
+			"A multi-tenant server also needs --prometheus-tenant ID", p.baseURL.Host, code)
 	case denied:
 		return fmt.Errorf("%s; check --prometheus-login and --prometheus-tenant", status)
 	case code == http.StatusNotFound:
@@ -49,8 +49,8 @@ func (p *Prometheus) statusError(response *http.Response, body []byte) error {
 	return fmt.Errorf("%s", status)
 }
 
-// reasonIn returns the error text in the body of a response, or "" for an HTML page.
-func reasonIn(body []byte) string {
+// errorTextIn returns the error text in a response body, or "" for an HTML page.
+func errorTextIn(body []byte) string {
 	var api struct{ Error string }
 	if json.Unmarshal(body, &api) == nil && api.Error != "" {
 		return api.Error
@@ -61,12 +61,12 @@ func reasonIn(body []byte) string {
 	return ""
 }
 
-// excerpt prepares a text from the server for a message: one line of bounded length, without the
-// credentials, which a proxy may echo.
-func (p *Prometheus) excerpt(text string) string {
+// sanitize prepares text from the server for use in a message. It returns one line of bounded
+// length and redacts the credentials, which a proxy may echo.
+func (p *Prometheus) sanitize(text string) string {
 	const maxLength = 300
 	secrets := []string{p.login}
-	if _, password, both := strings.Cut(p.login, ":"); both {
+	if _, password, isBasicAuth := strings.Cut(p.login, ":"); isBasicAuth {
 		secrets = append(secrets, base64.StdEncoding.EncodeToString([]byte(p.login)), password)
 	}
 	for _, secret := range secrets {

@@ -12,31 +12,32 @@ import (
 	"time"
 )
 
-// askMock asks a mock server for one day of the topic orders and the group billing.
-func askMock(t *testing.T, login, tenant string, handler http.HandlerFunc) (*Past, error) {
+// fetchFromMock fetches one day of history for the topic "orders" and the group "billing" from a
+// mock server.
+func fetchFromMock(t *testing.T, login, tenant string, handler http.HandlerFunc) (*History, error) {
 	t.Helper()
 	server := httptest.NewServer(handler)
 	defer server.Close()
-	p, err := At(server.URL, login, tenant)
+	p, err := NewPrometheus(server.URL, login, tenant)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Ask(t.Context(), p, Question{Until: time.Unix(mockEnd, 0), For: 24 * time.Hour, Topics: []string{"orders"}, Groups: []string{"billing"}, Brokers: 3})
+	return FetchHistory(t.Context(), p, HistoryRequest{Until: time.Unix(mockEndUnixTime, 0), Duration: 24 * time.Hour, Topics: []string{"orders"}, Groups: []string{"billing"}, BrokerCount: 3})
 }
 
-const mockEnd = 1_798_281_000
+const mockEndUnixTime = 1_798_281_000
 
-// A mockMetric has the value 100 at all times, except for the first and last seconds of the day.
+// A mockMetric has the value 100 throughout the day, except for optional gaps at the start and end.
 type mockMetric struct {
-	name, selector string // selector is a matcher that queries must contain
-	label, value   string
-	lacksFirst     int
-	lacksLast      int
-	copies         int // of each series, beyond the first
+	name, selector      string // selector is a label matcher that queries must contain
+	label, value        string
+	missingFirstSeconds int
+	missingLastSeconds  int
+	duplicates          int // number of extra copies of each series
 }
 
-// serving responds to queries for the given metrics.
-func serving(metrics ...mockMetric) http.HandlerFunc {
+// mockHandler returns a handler that responds to range queries for the given metrics.
+func mockHandler(metrics ...mockMetric) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		query, result := r.PostFormValue("query"), []any{}
 		from, _ := strconv.Atoi(r.PostFormValue("start"))
@@ -49,8 +50,8 @@ func serving(metrics ...mockMetric) http.HandlerFunc {
 			var values [][2]any
 			for at := from; at <= to; at += step {
 				if strings.Contains(query, "_over_time(") {
-					values = append(values, [2]any{at, strconv.Itoa(1 + m.copies)})
-				} else if at >= mockEnd-24*3600+m.lacksFirst && at <= mockEnd-m.lacksLast {
+					values = append(values, [2]any{at, strconv.Itoa(1 + m.duplicates)})
+				} else if at >= mockEndUnixTime-24*3600+m.missingFirstSeconds && at <= mockEndUnixTime-m.missingLastSeconds {
 					values = append(values, [2]any{at, "100"})
 				}
 			}
@@ -62,44 +63,46 @@ func serving(metrics ...mockMetric) http.HandlerFunc {
 	}
 }
 
-func traffic(name string) mockMetric { return mockMetric{name: name, label: "topic", value: "orders"} }
+func mockTrafficMetric(name string) mockMetric {
+	return mockMetric{name: name, label: "topic", value: "orders"}
+}
 
-func TestMetricNamesOfEachSource(t *testing.T) {
+func TestMetricNamesOfEachExporterAreRecognized(t *testing.T) {
 	t.Parallel()
 	const mskLag = "kafka_consumer_group_ConsumerLagMetrics_Value"
 	for _, c := range [][2]mockMetric{
-		{traffic("kafka_burrow_topic_partition_offset"), {name: "kafka_burrow_partition_lag", label: "group"}},
-		{traffic("kafka_partition_current_offset_ratio"), {name: "kafka_consumer_group_lag_ratio", label: "group"}},
-		{traffic("kafka_server_brokertopicmetrics_messagesinpersec_total"), {name: mskLag, selector: `name="OffsetLag"`, label: "groupId"}},
-		{traffic("kafka_server_BrokerTopicMetrics_MessagesIn_total"), {name: mskLag, selector: `name="SumOffsetLag"`, label: "groupId"}},
+		{mockTrafficMetric("kafka_burrow_topic_partition_offset"), {name: "kafka_burrow_partition_lag", label: "group"}},
+		{mockTrafficMetric("kafka_partition_current_offset_ratio"), {name: "kafka_consumer_group_lag_ratio", label: "group"}},
+		{mockTrafficMetric("kafka_server_brokertopicmetrics_messagesinpersec_total"), {name: mskLag, selector: `name="OffsetLag"`, label: "groupId"}},
+		{mockTrafficMetric("kafka_server_BrokerTopicMetrics_MessagesIn_total"), {name: mskLag, selector: `name="SumOffsetLag"`, label: "groupId"}},
 	} {
 		c[1].value = "billing"
-		past, err := askMock(t, "", "", serving(c[:]...))
-		if err != nil || valueAt(past.Traffic["orders"], 0) != 100 || valueAt(past.Lag["billing"], 0) != 100 || len(past.Warnings) > 0 {
-			t.Errorf("%s and %s: %+v, %v", c[0].name, c[1].name, past, err)
+		history, err := fetchFromMock(t, "", "", mockHandler(c[:]...))
+		if err != nil || valueAt(history.Traffic["orders"], 0) != 100 || valueAt(history.Lag["billing"], 0) != 100 || len(history.Warnings) > 0 {
+			t.Errorf("%s and %s: %+v, %v", c[0].name, c[1].name, history, err)
 		}
 	}
 }
 
-func TestMissingSamples(t *testing.T) {
+func TestIncompleteMetricsAreAvoidedOrReported(t *testing.T) {
 	t.Parallel()
-	late, recent := traffic("kafka_topic_partition_current_offset"), traffic("kafka_server_brokertopicmetrics_messagesin_total")
-	late.lacksLast, recent.lacksFirst = 1, 22*3600
+	late, recent := mockTrafficMetric("kafka_topic_partition_current_offset"), mockTrafficMetric("kafka_server_brokertopicmetrics_messagesin_total")
+	late.missingLastSeconds, recent.missingFirstSeconds = 1, 22*3600
 
-	// The second name is preferred, but it covers only two hours.
-	past, err := askMock(t, "", "", serving(late, recent))
+	// The second metric name is preferred, but it covers only two hours.
+	history, err := fetchFromMock(t, "", "", mockHandler(late, recent))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := past.Traffic["orders"]; valueAt(got, 0) != 100 || !math.IsNaN(got[steps]) || len(past.Warnings) > 0 {
-		t.Errorf("without the last sample: %v, warnings %q", got, past.Warnings)
+	if got := history.Traffic["orders"]; valueAt(got, 0) != 100 || !math.IsNaN(got[historySteps]) || len(history.Warnings) > 0 {
+		t.Errorf("without the last sample: %v, warnings %q", got, history.Warnings)
 	}
-	past, err = askMock(t, "", "", serving(recent))
-	if err != nil || len(past.Warnings) != 1 || !strings.Contains(past.Warnings[0], "only 9% of the requested time") {
-		t.Errorf("with two hours of a day: %+v, %v", past, err)
+	history, err = fetchFromMock(t, "", "", mockHandler(recent))
+	if err != nil || len(history.Warnings) != 1 || !strings.Contains(history.Warnings[0], "only 9% of the requested time") {
+		t.Errorf("with two hours of a day: %+v, %v", history, err)
 	}
-	late.copies = 1
-	if _, err := askMock(t, "", "", serving(late)); err == nil || !strings.Contains(err.Error(), "several times") {
+	late.duplicates = 1
+	if _, err := fetchFromMock(t, "", "", mockHandler(late)); err == nil || !strings.Contains(err.Error(), "several times") {
 		t.Errorf("with duplicate series and without the last sample: %v", err)
 	}
 }
@@ -111,16 +114,16 @@ func TestWarningsAreReportedOnce(t *testing.T) {
 		`"warnings":["bad\ntoken hunter2"]`:                         "Prometheus returned a warning: bad token [redacted]",
 		`"warnings":["PromQL info: metric might not be a counter"]`: "",
 	} {
-		past, err := askMock(t, "hunter2", "", func(w http.ResponseWriter, _ *http.Request) {
+		history, err := fetchFromMock(t, "hunter2", "", func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = io.WriteString(w, `{"status":"success",`+fields+`,"data":{"resultType":"matrix","result":[]}}`)
 		})
-		if err != nil || strings.Join(past.Warnings, "|") != want {
-			t.Errorf("%s: %+v, %v; want %q", fields, past, err, want)
+		if err != nil || strings.Join(history.Warnings, "|") != want {
+			t.Errorf("%s: %+v, %v; want %q", fields, history, err, want)
 		}
 	}
 }
 
-func TestHTTPErrors(t *testing.T) {
+func TestHTTPErrorMessages(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		code                 int
@@ -135,10 +138,10 @@ func TestHTTPErrors(t *testing.T) {
 		{403, "", "", "refuses the login (403)"},
 		{301, "/prom/api/v1/query_range", "", "/prom/api/v1/query_range; use --prometheus http://127.0.0.1:"},
 		{302, "/login?state=hunter2", "", "HTTP 302 Found, a redirect to http://127.0.0.1:"},
-		{307, "/api/v1/query_range", "", "HTTP 307 Temporary Redirect, a redirect to"}, // a loop
+		{307, "/api/v1/query_range", "", "HTTP 307 Temporary Redirect, a redirect to"}, // a redirect loop
 		{200, "", "<html>sign in</html>", "returned HTTP 200, but not JSON"},
 	} {
-		_, err := askMock(t, "ops:hunter2", "", func(w http.ResponseWriter, _ *http.Request) {
+		_, err := fetchFromMock(t, "ops:hunter2", "", func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Location", c.location)
 			w.WriteHeader(c.code)
 			_, _ = io.WriteString(w, c.body)
@@ -152,20 +155,20 @@ func TestHTTPErrors(t *testing.T) {
 // TestTenantHeader also checks that a 308 redirect repeats the query with its headers.
 func TestTenantHeader(t *testing.T) {
 	t.Parallel()
-	past, err := askMock(t, "", "team-a|team-b", func(w http.ResponseWriter, r *http.Request) {
+	history, err := fetchFromMock(t, "", "team-a|team-b", func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case !strings.HasPrefix(r.URL.Path, "/prometheus/"):
 			http.Redirect(w, r, "/prometheus"+r.URL.Path, http.StatusPermanentRedirect)
 		case r.Header.Get("X-Scope-OrgID") != "team-a|team-b":
 			http.Error(w, "no org id", http.StatusUnauthorized)
 		default:
-			serving(traffic("kafka_topic_partition_current_offset"))(w, r)
+			mockHandler(mockTrafficMetric("kafka_topic_partition_current_offset"))(w, r)
 		}
 	})
-	if err != nil || len(past.Traffic) != 1 {
-		t.Errorf("got %+v, %v", past, err)
+	if err != nil || len(history.Traffic) != 1 {
+		t.Errorf("got %+v, %v", history, err)
 	}
-	if _, err := At("http://127.0.0.1", "", "a\r\nX-Other: b"); err == nil {
+	if _, err := NewPrometheus("http://127.0.0.1", "", "a\r\nX-Other: b"); err == nil {
 		t.Error("a tenant with a line break was accepted")
 	}
 }

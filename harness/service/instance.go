@@ -17,53 +17,57 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Trouble is what is wrong with an instance that runs. The zero value is nothing.
-type Trouble struct {
-	Slow   float64 `json:",omitempty"` // how many times as long its own work takes; 0: as long
-	Errors float64 `json:",omitempty"` // share of its answers
+// A Degradation is the effect of faults on a running instance. The zero value means that the
+// instance is healthy.
+type Degradation struct {
+	Slow   float64 `json:",omitempty"` // multiplier for the instance's own processing time; 0 means unchanged
+	Errors float64 `json:",omitempty"` // fraction of calls that fail
 }
 
-// And is both troubles at a time.
-func (t Trouble) And(o Trouble) Trouble {
-	return Trouble{Slow: max(1, t.Slow) * max(1, o.Slow), Errors: 1 - (1-t.Errors)*(1-o.Errors)}
+// Combine returns the joint effect of two simultaneous degradations.
+func (t Degradation) Combine(o Degradation) Degradation {
+	return Degradation{Slow: max(1, t.Slow) * max(1, o.Slow), Errors: 1 - (1-t.Errors)*(1-o.Errors)}
 }
 
-// An Instance is one of a service. All its fields are set before it serves.
+// An Instance is one server of a service. All exported fields must be set before Listen is called.
 type Instance struct {
-	Services []scenario.Service
-	Service  int
-	Number   int // from 0
-	Folder   string
-	Draws    rng.Stream
-	// Trouble is asked by each call what is wrong now.
-	Trouble func() Trouble
-	// Thread is told when a call gets a thread, and when it gives it back.
-	Thread func(taken bool)
-	// Publish writes a record, and says whether that went well. It is for a service that publishes.
-	Publish func(from Origin) bool
+	Services  []scenario.Service
+	Service   int
+	Number    int // index among the service's instances, starting at 0
+	SocketDir string
+	Rand      rng.Stream
+	// CurrentDegradation returns the faults currently in effect. It is invoked for every call.
+	CurrentDegradation func() Degradation
+	// OnThreadChange is invoked when a call acquires a thread and when it releases the thread.
+	OnThreadChange func(taken bool)
+	// Publish produces a record and reports whether it succeeded. Only services that publish need
+	// it.
+	Publish func(origin Origin) bool
 
-	mutex   sync.Mutex    // guards Draws
-	threads chan struct{} // has an entry for each that is taken; who waits for room gets it in turn
+	mutex   sync.Mutex    // guards Rand
+	threads chan struct{} // semaphore with one entry per busy thread; waiters are served in FIFO order
 	client  *Client
 }
 
-// Listen begins to serve, until ctx ends or stop is called. Stop returns when no call has a thread any more.
+// Listen starts serving until ctx is canceled or stop is called. The stop function returns once all
+// threads are free.
 func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
-	path := filepath.Join(in.Folder, host(in.Service, in.Number))
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // one that was killed has left it
+	path := filepath.Join(in.SocketDir, instanceName(in.Service, in.Number))
+	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // a killed instance leaves its socket behind
 		return nil, fmt.Errorf("service: %w", err)
 	}
 	listener, err := new(net.ListenConfig).Listen(ctx, "unix", path)
 	if err != nil {
 		return nil, fmt.Errorf("service: %w", err)
 	}
-	in.threads, in.client = make(chan struct{}, in.Services[in.Service].Threads), NewClient(in.Services, in.Folder, in.Number)
+	in.threads, in.client = make(chan struct{}, in.Services[in.Service].Threads), NewClient(in.Services, in.SocketDir, in.Number)
 	ctx, cancel := context.WithCancel(ctx)
-	// Calls work in this context and not in their own: a caller who gives up stops nothing.
-	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(in.answer(ctx, r)) })}
-	go func() { _ = server.Serve(listener) }() // until it is closed
+	// Calls run in the instance's context, not the request's, so work continues after a caller
+	// times out.
+	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(in.handleCall(ctx, r)) })}
+	go func() { _ = server.Serve(listener) }() // returns when the server is closed
 	return func() {
-		_ = server.Close() // who still waits hears that nobody is there
+		_ = server.Close() // waiting callers get a connection error
 		cancel()
 		for range cap(in.threads) {
 			in.threads <- struct{}{}
@@ -72,10 +76,11 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	}, nil
 }
 
-// answer is a call from its way there to its way back.
-func (in *Instance) answer(ctx context.Context, r *http.Request) (status int) {
-	var from Origin
-	if _, err := fmt.Sscan(r.Header.Get(originHeader), &from.Caller, &from.Since); err != nil {
+// handleCall serves one call, including the network delay in both directions and the wait for a
+// thread. It returns the HTTP status.
+func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int) {
+	var origin Origin
+	if _, err := fmt.Sscan(r.Header.Get(originHeader), &origin.Caller, &origin.StartUnixNano); err != nil {
 		return http.StatusBadRequest
 	}
 	network := in.Services[in.Service].Network
@@ -86,42 +91,44 @@ func (in *Instance) answer(ctx context.Context, r *http.Request) (status int) {
 	case <-ctx.Done():
 		return http.StatusServiceUnavailable
 	}
-	in.Thread(true)
-	good := in.work(ctx, from)
-	in.Thread(false)
+	in.OnThreadChange(true)
+	ok := in.process(ctx, origin)
+	in.OnThreadChange(false)
 	<-in.threads
-	if !good {
+	if !ok {
 		return http.StatusInternalServerError
 	}
 	return http.StatusNoContent
 }
 
-// work is what a thread does for a call.
-func (in *Instance) work(ctx context.Context, from Origin) bool {
+// process does the work of one call while holding a thread: the service's own processing, its
+// downstream calls and publishing. It reports whether all of them succeeded.
+func (in *Instance) process(ctx context.Context, origin Origin) bool {
 	s := &in.Services[in.Service]
-	takes, chance := in.draw(&s.Time)
-	if !Sleep(ctx, time.Duration(takes*max(1, in.Trouble().Slow))) || chance < in.Trouble().Errors {
+	nanos, errorDraw := in.sampleCall(&s.Time)
+	if !Sleep(ctx, time.Duration(nanos*max(1, in.CurrentDegradation().Slow))) || errorDraw < in.CurrentDegradation().Errors {
 		return false
 	}
 	for _, to := range s.Calls {
-		if !in.client.Call(ctx, to, from, Patience{s.Timeout, s.Retries, Backoff(ctx, s.Backoff)}) {
+		if !in.client.Call(ctx, to, origin, RetryPolicy{s.Timeout, s.Retries, Backoff(ctx, s.Backoff)}) {
 			return false
 		}
 	}
-	return s.Publishes == nil || in.Publish(from)
+	return s.Publishes == nil || in.Publish(origin)
 }
 
-// draw is how many ns a call's own work takes, and a number from 0 to 1 that decides whether it is among the errors.
-func (in *Instance) draw(law *scenario.ServiceTime) (takes, chance float64) {
+// sampleCall draws a call's own processing time in nanoseconds, and a uniform number between 0 and
+// 1 that decides whether the call fails.
+func (in *Instance) sampleCall(dist *scenario.ServiceTime) (nanos, errorDraw float64) {
 	in.mutex.Lock()
 	defer in.mutex.Unlock()
-	takes = float64(law.Time)
-	switch law.Distribution {
+	nanos = float64(dist.Time)
+	switch dist.Distribution {
 	case scenario.ExponentialTime:
-		takes = float64(in.Draws.ExpDuration(law.Time))
-	case scenario.LognormalTime: // the median at z = 0, and p99 at its z
-		takes *= math.Pow(float64(law.P99)/takes, in.Draws.Norm()/rng.Z99)
+		nanos = float64(in.Rand.ExpDuration(dist.Time))
+	case scenario.LognormalTime: // z = 0 gives the median, and z = rng.Z99 gives the p99
+		nanos *= math.Pow(float64(dist.P99)/nanos, in.Rand.Norm()/rng.Z99)
 	case scenario.FixedTime:
 	}
-	return takes, in.Draws.Float64()
+	return nanos, in.Rand.Float64()
 }

@@ -11,16 +11,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A bed is a service of two instances with one thread each. The first listens, and keeps a thread until it is let go.
-type bed struct {
-	client      *Client
-	taken, most atomic.Int32
-	begun       chan Origin
-	release     chan struct{}
-	stop        func()
+// A fixture is a service with two single-threaded instances. Only the first listens, and each call
+// holds its thread until release is closed.
+type fixture struct {
+	client                      *Client
+	busyThreads, maxBusyThreads atomic.Int32
+	startedCalls                chan Origin
+	release                     chan struct{}
+	stop                        func()
 }
 
-func newBed(t *testing.T) *bed {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	folder, err := os.MkdirTemp("", "s") //nolint:usetesting // a test's own is too long a path for a socket
 	if err != nil {
@@ -28,18 +29,18 @@ func newBed(t *testing.T) *bed {
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(folder) })
 	all := []scenario.Service{{Instances: 2, Threads: 1, Publishes: new(0)}}
-	b := &bed{client: NewClient(all, folder, 0), begun: make(chan Origin, 8), release: make(chan struct{})}
+	b := &fixture{client: NewClient(all, folder, 0), startedCalls: make(chan Origin, 8), release: make(chan struct{})}
 	in := &Instance{
-		Services: all, Folder: folder, Draws: rng.New(1, "test", "times"), Trouble: func() Trouble { return Trouble{} },
-		Thread: func(taken bool) {
+		Services: all, SocketDir: folder, Rand: rng.New(1, "test", "times"), CurrentDegradation: func() Degradation { return Degradation{} },
+		OnThreadChange: func(taken bool) {
 			if !taken {
-				b.taken.Add(-1)
+				b.busyThreads.Add(-1)
 				return
 			}
-			b.most.Store(max(b.most.Load(), b.taken.Add(1)))
+			b.maxBusyThreads.Store(max(b.maxBusyThreads.Load(), b.busyThreads.Add(1)))
 		},
 		Publish: func(from Origin) bool {
-			b.begun <- from
+			b.startedCalls <- from
 			<-b.release
 			return true
 		},
@@ -50,47 +51,48 @@ func newBed(t *testing.T) *bed {
 	return b
 }
 
-func TestWhoGivesUpStopsNoWork(t *testing.T) {
+func TestWorkContinuesAfterCallerTimesOut(t *testing.T) {
 	t.Parallel()
-	b := newBed(t)
+	b := newFixture(t)
 	defer b.stop()
 	always := func() bool { return true }
 	var first sync.WaitGroup
 	first.Go(func() {
-		if !b.client.Call(t.Context(), 0, Origin{Caller: 3, Since: 7}, Patience{Timeout: scenario.Forever}) {
+		if !b.client.Call(t.Context(), 0, Origin{Caller: 3, StartUnixNano: 7}, RetryPolicy{Timeout: scenario.Forever}) {
 			t.Error("who waited had no answer")
 		}
 	})
-	if from := <-b.begun; from != (Origin{3, 7}) {
+	if from := <-b.startedCalls; from != (Origin{3, 7}) {
 		t.Errorf("the call came from %+v", from)
 	}
-	// Its first try meets the instance that is not there, and its second waits for the thread.
-	if b.client.Call(t.Context(), 0, Origin{Caller: 4}, Patience{Timeout: time.Second, Retries: 1, Pause: always}) {
+	// The first attempt goes to the instance that is not listening, and the retry waits for the
+	// busy thread.
+	if b.client.Call(t.Context(), 0, Origin{Caller: 4}, RetryPolicy{Timeout: time.Second, Retries: 1, WaitBeforeRetry: always}) {
 		t.Error("a call was answered while the only thread was taken")
 	}
 	close(b.release)
 	first.Wait()
-	if from := <-b.begun; from.Caller != 4 || b.most.Load() != 1 {
-		t.Errorf("the thread went on with %+v, and %d were taken at a time", from, b.most.Load())
+	if from := <-b.startedCalls; from.Caller != 4 || b.maxBusyThreads.Load() != 1 {
+		t.Errorf("the thread went on with %+v, and %d were taken at a time", from, b.maxBusyThreads.Load())
 	}
 }
 
-func TestTimesHaveTheirLaw(t *testing.T) {
+func TestServiceTimesFollowLognormalDistribution(t *testing.T) {
 	t.Parallel()
 	const draws = 100_000
-	in := Instance{Draws: rng.New(1, "test", "times")}
-	law := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
+	in := Instance{Rand: rng.New(1, "test", "times")}
+	dist := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
 	median, tail := 0, 0
 	for range draws {
-		takes, _ := in.draw(&law)
-		if takes > float64(law.Time) {
+		nanos, _ := in.sampleCall(&dist)
+		if nanos > float64(dist.Time) {
 			median++
 		}
-		if takes > float64(law.P99) {
+		if nanos > float64(dist.P99) {
 			tail++
 		}
 	}
-	// Four standard errors of binomial counts: 158 and 31.
+	// The tolerances are four standard errors of the binomial counts (4 × 158 and about 4 × 31).
 	if median < draws/2-632 || median > draws/2+632 || tail < draws/100-126 || tail > draws/100+126 {
 		t.Errorf("of %d calls %d took longer than the median and %d than the 99th percentile", draws, median, tail)
 	}

@@ -1,4 +1,4 @@
-// Package timer wakes a goroutine at a moment, more exactly than Go's own timers do.
+// Package timer wakes a goroutine at a given time with more precision than Go's own timers.
 package timer
 
 import (
@@ -9,10 +9,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// An Alarm wakes who waits for it, exact to a tenth of a millisecond. Go's own timers
-// are up to a whole one late in a process in which little else happens.
+// An Alarm is a one-shot timer with a precision of about 0.1 ms. Go's own timers fire up to 1 ms
+// late in a mostly idle process.
 type Alarm struct {
-	file *os.File // a timerfd: Go waits for it as for a connection
+	file *os.File // a timerfd, which the Go runtime polls like a socket
 	raw  syscall.RawConn
 }
 
@@ -27,23 +27,23 @@ func New() (*Alarm, error) {
 	return &Alarm{file, raw}, err
 }
 
-// Set takes the place of what was set before; the zero time is never.
+// Set schedules the alarm, replacing any earlier setting. The zero time disarms it.
 func (a *Alarm) Set(at time.Time) {
 	var when unix.ItimerSpec
 	if !at.IsZero() {
-		when.Value = unix.NsecToTimespec(max(1, time.Until(at).Nanoseconds())) // 0 would be never
+		when.Value = unix.NsecToTimespec(max(1, time.Until(at).Nanoseconds())) // a value of 0 would disarm the timerfd
 	}
-	_ = a.raw.Control(func(fd uintptr) { // fails when it is closed, and then nobody waits
+	_ = a.raw.Control(func(fd uintptr) { // fails only after Close, when there is no waiter left
 		_ = unix.TimerfdSettime(int(fd), 0, &when, nil)
 	})
 }
 
-// Wait returns at the time that is set; false when the alarm is closed.
+// Wait blocks until the alarm fires and returns true. It returns false if the alarm is closed.
 func (a *Alarm) Wait() bool {
 	var times [8]byte
 	_, err := a.file.Read(times[:])
 	return err == nil
 }
 
-// Close ends the alarm and whoever waits for it.
+// Close releases the alarm and unblocks any call to Wait.
 func (a *Alarm) Close() error { return a.file.Close() }

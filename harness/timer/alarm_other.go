@@ -1,6 +1,6 @@
 //go:build !linux
 
-// Package timer wakes a goroutine at a moment, as exactly as Go's own timers do.
+// Package timer wakes a goroutine at a given time. On this platform it uses Go's own timers.
 package timer
 
 import (
@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// An Alarm wakes who waits for it.
+// An Alarm is a one-shot timer that a goroutine can wait for.
 type Alarm struct {
 	timer  *time.Timer
 	closed chan struct{}
@@ -22,7 +22,7 @@ func New() (*Alarm, error) {
 	return &Alarm{timer: time.NewTimer(never), closed: make(chan struct{})}, nil
 }
 
-// Set takes the place of what was set before; the zero time is never.
+// Set schedules the alarm, replacing any earlier setting. The zero time disarms it.
 func (a *Alarm) Set(at time.Time) {
 	if at.IsZero() {
 		a.timer.Reset(never)
@@ -31,7 +31,7 @@ func (a *Alarm) Set(at time.Time) {
 	a.timer.Reset(time.Until(at))
 }
 
-// Wait returns at the time that is set; false when the alarm is closed.
+// Wait blocks until the alarm fires and returns true. It returns false if the alarm is closed.
 func (a *Alarm) Wait() bool {
 	select {
 	case <-a.timer.C:
@@ -41,7 +41,7 @@ func (a *Alarm) Wait() bool {
 	}
 }
 
-// Close ends the alarm and whoever waits for it.
+// Close releases the alarm and unblocks any call to Wait.
 func (a *Alarm) Close() error {
 	a.once.Do(func() { close(a.closed) })
 	return nil

@@ -7,35 +7,35 @@ import (
 	"github.com/kafkasim/kafkasim/harness/timer"
 )
 
-func TestAlarm(t *testing.T) {
+func TestAlarmSetWaitAndClose(t *testing.T) {
 	t.Parallel()
 	a, err := timer.New()
 	if err != nil {
 		t.Fatal(err)
 	}
-	// What is set later holds, and it never rings early.
+	// A later call to Set replaces the earlier one, and the alarm never fires early.
 	a.Set(time.Now().Add(time.Hour))
 	at := time.Now().Add(5 * time.Millisecond)
 	a.Set(at)
 	if !a.Wait() || time.Now().Before(at) {
 		t.Errorf("it rang %v early", time.Until(at))
 	}
-	a.Set(time.Now().Add(-time.Second)) // at once
+	a.Set(time.Now().Add(-time.Second)) // a time in the past fires immediately
 	if !a.Wait() {
 		t.Error("a time that has passed never rings")
 	}
 	a.Set(time.Time{})
-	rang := make(chan bool)
-	go func() { rang <- a.Wait() }()
+	fired := make(chan bool)
+	go func() { fired <- a.Wait() }()
 	if err := a.Close(); err != nil {
 		t.Error(err)
 	}
-	if <-rang {
+	if <-fired {
 		t.Error("an alarm that is not set rang")
 	}
 }
 
-// BenchmarkWait says how late it is.
+// BenchmarkWait reports how late the alarm fires on average.
 func BenchmarkWait(b *testing.B) {
 	a, err := timer.New()
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package effort tells tests how far to search.
+// Package effort scales the work that tests do to the test mode: short, normal or long.
 package effort
 
 import (
@@ -6,31 +6,33 @@ import (
 	"testing"
 )
 
-// Choose is short with -short, long where KAFKASIM_LONG=1 asks for it (make long), and
-// else usual: what finds the bugs of internal/mutation.
-func Choose[T any](short, usual, long T) T {
+// ByTestMode returns short under -short, long if KAFKASIM_LONG=1 (make long), and normal otherwise.
+// The normal value must be enough to catch the bugs in internal/mutation.
+func ByTestMode[T any](short, normal, long T) T {
 	switch {
 	case testing.Short():
 		return short
 	case os.Getenv("KAFKASIM_LONG") == "1": //nolint:forbidigo // it is no part of the program
 		return long
 	default:
-		return usual
+		return normal
 	}
 }
 
-// Slow leaves a test out of make check: one that takes half a second or more, however little it searches.
-func Slow(tb testing.TB) {
+// SkipIfShort skips a test under -short (make check). Use it for tests that take half a second or
+// more even at minimal effort.
+func SkipIfShort(tb testing.TB) {
 	tb.Helper()
 	if testing.Short() {
 		tb.Skip("make test runs it")
 	}
 }
 
-// Long leaves a test to make long: one that takes many seconds, and whose question a cheaper one asks too.
-func Long(t *testing.T, cheaper string) {
+// SkipUnlessLong skips a test except under make long. Use it for tests that take many seconds and
+// whose subject cheaperTest also covers.
+func SkipUnlessLong(t *testing.T, cheaperTest string) {
 	t.Helper()
-	if !Choose(false, false, true) {
-		t.Skip("make long runs it; nearest to it is " + cheaper)
+	if !ByTestMode(false, false, true) {
+		t.Skip("make long runs it; nearest to it is " + cheaperTest)
 	}
 }

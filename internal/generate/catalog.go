@@ -27,11 +27,11 @@ type feature struct {
 	patch object
 }
 
-// An enum is a template for one feature per value.
-type enum struct {
+// An enumTemplate generates one feature for each value of an enum.
+type enumTemplate struct {
 	Each      object
 	With      map[string]object
-	Variables map[string]map[string]string // by name, then by the enum's value
+	Variables map[string]map[string]string // keyed by variable name, then by enum value
 }
 
 // A Catalog holds the features that scenarios are combined from. It is safe for concurrent use.
@@ -40,7 +40,7 @@ type Catalog struct {
 	Files []scenario.File
 
 	base        object
-	variables   map[string]map[string][]any // by model or "all", then by name
+	variables   map[string]map[string][]any // keyed by model or "all", then by variable name
 	features    []feature
 	conflicting map[[2]int]bool // pairs of indexes into features
 	vocabulary  vocabulary
@@ -56,7 +56,7 @@ func NewCatalog() (*Catalog, error) {
 		Base      object
 		Variables map[string]map[string][]any
 		Features  map[string]object
-		Enums     map[string]enum
+		Enums     map[string]enumTemplate
 		Files     map[string]string
 	}
 	var document any // decoded in two steps, because aliases cross the fields of the struct
@@ -97,7 +97,7 @@ func (c *Catalog) setFeatures(features []feature) {
 }
 
 // expand returns the patch for one value of the enum.
-func (e enum) expand(value string) object {
+func (e enumTemplate) expand(value string) object {
 	replacements := []string{"$value", value}
 	for name, byValue := range e.Variables {
 		replacements = append(replacements, "$"+name, byValue[value])
@@ -105,7 +105,7 @@ func (e enum) expand(value string) object {
 	var patch object
 	text := strings.NewReplacer(replacements...).Replace(encode(merge(e.Each, e.With[value])))
 	if err := json.Unmarshal([]byte(text), &patch); err != nil {
-		panic(err) // encode writes valid JSON
+		panic(err) // unreachable: encode writes valid JSON
 	}
 	return patch
 }
@@ -147,7 +147,7 @@ func encode(value any) string {
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(value); err != nil {
-		panic(err) // all values were read from YAML
+		panic(err) // unreachable: all values were read from YAML
 	}
 	return strings.TrimSpace(text.String())
 }

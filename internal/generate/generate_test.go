@@ -25,25 +25,26 @@ func newCatalog(t *testing.T) *Catalog {
 
 func targetFor(model string) Target {
 	return Target{model, func(spec *scenario.Spec) error {
-		_, err := models.ChoosePlane(spec, model)
+		_, err := models.ChooseModel(spec, model)
 		return err
 	}}
 }
 
-// collect records the keys and values of a document, as "path" and "path=value".
-func collect(seen map[string]bool, path string, value any) {
+// collectKeysAndValues records the keys and values of a document in seen, as "path" and
+// "path=value".
+func collectKeysAndValues(seen map[string]bool, path string, value any) {
 	switch value := value.(type) {
 	case object:
 		for key, nested := range value {
-			seen[join(path, key)] = true
+			seen[joinPath(path, key)] = true
 			if entries, byName := nested.(object); byName && path == "" && key == "services" {
 				nested = slices.Collect(maps.Values(entries))
 			}
-			collect(seen, join(path, key), nested)
+			collectKeysAndValues(seen, joinPath(path, key), nested)
 		}
 	case []any:
 		for _, item := range value {
-			collect(seen, path, item)
+			collectKeysAndValues(seen, path, item)
 		}
 	default:
 		seen[fmt.Sprintf("%s=%v", path, value)] = true
@@ -51,7 +52,7 @@ func collect(seen map[string]bool, path string, value any) {
 }
 
 func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
 	seen := map[string]bool{}
@@ -62,7 +63,7 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 				t.Errorf("the feature %q is not valid: %s", f.name, problems[0].Message)
 				break
 			}
-			collect(seen, "", s.document)
+			collectKeysAndValues(seen, "", s.document)
 		}
 	}
 	wanted := slices.Collect(maps.Keys(c.vocabulary.keys))
@@ -83,10 +84,10 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 
 // Users forget keys and remove entries that others refer to. The parser must report that.
 func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
-	for i := 0; i < len(c.features); i += effort.Choose(20, 20, 1) {
+	for i := 0; i < len(c.features); i += effort.ByTestMode(20, 20, 1) {
 		shrink.YAML(c.combine(targetFor("batch"), 0, []int{i}).Text, func(text string) bool { // tries each removal once
 			if err := bug.Catch(func() error {
 				parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
@@ -100,10 +101,10 @@ func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
 }
 
 func TestPairwiseCoversEveryPair(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
-	if every := effort.Choose(6, 6, 1); every > 1 { // a part of the features takes a fraction of the time
+	if every := effort.ByTestMode(6, 6, 1); every > 1 { // testing a subset of the features is much faster
 		var kept []feature
 		for i := 0; i < len(c.features); i += every {
 			kept = append(kept, c.features[i])

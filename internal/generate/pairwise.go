@@ -36,12 +36,12 @@ func (c *Catalog) Pairwise(target Target) iter.Seq[Scenario] {
 				return
 			}
 		}
-		covered := coverage{}
+		covered := pairCoverage{}
 		for seed, pair := range c.shuffledPairs(target.Model, usable) {
 			if covered[pair] {
 				continue
 			}
-			row, s := c.extend(target, uint64(seed), pair[:], usable, maxFeatures, covered.gain)
+			row, s := c.extendRow(target, uint64(seed), pair[:], usable, maxFeatures, covered.countNewPairs)
 			covered.add(row)
 			if !yield(s) {
 				return
@@ -50,11 +50,11 @@ func (c *Catalog) Pairwise(target Target) iter.Seq[Scenario] {
 	}
 }
 
-// A coverage is the set of pairs of features that earlier rows contain.
-type coverage map[[2]int]bool
+// A pairCoverage is the set of feature pairs that earlier rows of the covering array contain.
+type pairCoverage map[[2]int]bool
 
-// gain returns how many new pairs a candidate would add to a row.
-func (c coverage) gain(row []int, candidate int) (pairs int) {
+// countNewPairs returns how many uncovered pairs a candidate feature would add to a row.
+func (c pairCoverage) countNewPairs(row []int, candidate int) (pairs int) {
 	for _, i := range row {
 		if !c[pairOf(i, candidate)] {
 			pairs++
@@ -63,7 +63,7 @@ func (c coverage) gain(row []int, candidate int) (pairs int) {
 	return pairs
 }
 
-func (c coverage) add(row []int) {
+func (c pairCoverage) add(row []int) {
 	for _, i := range row {
 		for _, j := range row {
 			c[pairOf(i, j)] = true
@@ -78,11 +78,11 @@ func (c *Catalog) Random(target Target, seed uint64) Scenario {
 	order, priority := make([]int, len(c.features)), make([]int, len(c.features))
 	for i := range order {
 		order[i], priority[i] = i, 1+random.IntN(1<<30)
-		if c.features[i].patch["faults"] != nil { // a sixth of the features; make them a third of the picks
+		if c.features[i].patch["faults"] != nil { // faults are a sixth of the features; make them a third of the picks
 			priority[i] = max(priority[i], 1+random.IntN(1<<30))
 		}
 	}
-	_, s := c.extend(target, seed, nil, order, 1+random.IntN(10), func(_ []int, candidate int) int { return priority[candidate] })
+	_, s := c.extendRow(target, seed, nil, order, 1+random.IntN(10), func(_ []int, candidate int) int { return priority[candidate] })
 	return s
 }
 
@@ -104,13 +104,13 @@ func (c *Catalog) shuffledPairs(model string, features []int) [][2]int {
 	return pairs
 }
 
-// extend adds candidates to a row, highest gain first, for as long as the target accepts the result.
-// A row that is rejected from the start is returned as it is.
-func (c *Catalog) extend(target Target, seed uint64, row, candidates []int, limit int, gain func(row []int, candidate int) int) ([]int, Scenario) {
+// extendRow adds candidate features to a row, highest gain first, for as long as the target accepts
+// the result. A row that is rejected from the start is returned unchanged.
+func (c *Catalog) extendRow(target Target, seed uint64, row, candidates []int, limit int, gain func(row []int, candidate int) int) ([]int, Scenario) {
 	best := c.combine(target, seed, row)
 	candidates = slices.Clone(candidates)
 	for best.Rejection == nil && len(row) < limit {
-		candidates = slices.DeleteFunc(candidates, func(i int) bool { return !c.fits(target.Model, row, i) })
+		candidates = slices.DeleteFunc(candidates, func(i int) bool { return !c.canAddFeature(target.Model, row, i) })
 		if len(candidates) == 0 {
 			break
 		}
@@ -127,8 +127,9 @@ func (c *Catalog) extend(target Target, seed uint64, row, candidates []int, limi
 	return row, best
 }
 
-// fits reports whether a feature can be added to a row.
-func (c *Catalog) fits(model string, row []int, candidate int) bool {
+// canAddFeature reports whether a feature can be added to a row without a conflict or too many
+// faults.
+func (c *Catalog) canAddFeature(model string, row []int, candidate int) bool {
 	faults := 0
 	for _, i := range row {
 		if i == candidate || c.conflicting[pairOf(i, candidate)] {

@@ -15,7 +15,8 @@ import (
 // A Target is what scenarios are generated for, such as a model or a command.
 type Target struct {
 	Model string // "batch", "flow" or "years": selects the sizes and times in features.yaml
-	// Accepts returns why the target rejects a valid scenario, or nil.
+	// Accepts returns nil if the target accepts a valid scenario, and otherwise the reason for the
+	// rejection.
 	Accepts func(*scenario.Spec) error
 }
 
@@ -29,7 +30,7 @@ type Scenario struct {
 	document object
 }
 
-// combine writes the scenario that has the features with the given indexes.
+// combine generates the scenario that has the features with the given indexes.
 func (c *Catalog) combine(target Target, seed uint64, features []int) Scenario {
 	var s Scenario
 	patch := object{}
@@ -38,7 +39,7 @@ func (c *Catalog) combine(target Target, seed uint64, features []int) Scenario {
 		patch = merge(patch, c.features[i].patch)
 	}
 	document := merge(c.base, patch)
-	if target.Model == "years" && document["faults"] == nil { // a year consists of its random faults
+	if target.Model == "years" && document["faults"] == nil { // the yearly model needs random faults
 		document["faults"] = object{"crashes": object{"process": "exponential", "mtbf": "$mtbf", "each": "broker", "kind": "broker_crash", "duration": "$outage"}}
 	}
 	r := resolver{c, target.Model, seed}
@@ -103,7 +104,7 @@ func (r resolver) resolve(path, entry string, value any) any {
 	case object:
 		resolved := object{}
 		for key, nested := range value {
-			name, below := key, join(path, key)
+			name, below := key, joinPath(path, key)
 			if names := r.vocabulary.aliases[below]; names != nil {
 				name = names[r.seed%uint64(len(names))]
 			}

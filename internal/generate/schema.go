@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A schema is the part of a JSON schema that says which keys and values exist.
+// A schema is the subset of a JSON Schema that defines the valid keys and values.
 type schema struct {
 	Description string             `json:"description"`
 	Enum        []string           `json:"enum"`
@@ -30,13 +30,13 @@ func (s *schema) UnmarshalJSON(text []byte) error {
 // and omits list indexes and the names of services and clusters, as in "consumers.processing.time".
 type vocabulary struct {
 	keys    map[string]bool
-	enums   map[string][]string // values by path
-	aliases map[string][]string // by path: the key itself, then its other names
+	enums   map[string][]string // enum values, keyed by path
+	aliases map[string][]string // keyed by path: the key's own name, then its aliases
 }
 
 // add records the keys and values below path.
 func (v *vocabulary) add(path string, s *schema) {
-	if s == nil || path == "clusters" { // each of clusters has the keys of cluster
+	if s == nil || path == "clusters" { // each entry of clusters has the same keys as cluster
 		return
 	}
 	if len(s.Enum) > 0 {
@@ -46,13 +46,13 @@ func (v *vocabulary) add(path string, s *schema) {
 		v.add(path, nested)
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.Properties)) {
-		v.keys[join(path, key)] = true
+		v.keys[joinPath(path, key)] = true
 		original := originalName(key, s.Properties)
 		if original == key {
-			v.add(join(path, key), s.Properties[key])
+			v.add(joinPath(path, key), s.Properties[key])
 			continue
 		}
-		originalPath := join(path, original)
+		originalPath := joinPath(path, original)
 		if v.aliases[originalPath] == nil {
 			v.aliases[originalPath] = []string{original}
 		}
@@ -60,7 +60,7 @@ func (v *vocabulary) add(path string, s *schema) {
 	}
 }
 
-// originalName returns the key that key is another name for, or key itself.
+// originalName returns the key that key is an alias of, or key itself.
 func originalName(key string, siblings map[string]*schema) string {
 	if original, isAlias := strings.CutPrefix(siblings[key].Description, "another name for "); isAlias {
 		return original
@@ -73,7 +73,7 @@ func originalName(key string, siblings map[string]*schema) string {
 	return key
 }
 
-func join(path, key string) string {
+func joinPath(path, key string) string {
 	if path == "" {
 		return key
 	}

@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// Day is the day of the Netflix talk: 24 hours with records up to a million times a second at
-// times, on so many partitions, three brokers that die, and so many members that restart.
-func Day(times float64, partitions, restarts int) string {
+// NetflixDay returns a 24-hour scenario modelled on the Netflix talk, with a peak of scale million
+// records per second. It has the given number of partitions, three broker crashes and the given
+// number of consumer restarts.
+func NetflixDay(scale float64, partitions, restarts int) string {
 	var faults strings.Builder
 	for i, at := range []string{"7 h", "12 h", "20 h"} {
 		fmt.Fprintf(&faults, "  - {at: %s, kind: broker_crash, target: broker %d, duration: 10 min}\n", at, 3+7*i)
@@ -29,5 +30,5 @@ producers:
 consumers:
   - {group: readers, topics: [events], members: %d, processing: {time: %g ms}, client: java, protocol: cooperative}
 faults:
-%s`, partitions, times*1e3, min(500, partitions), 0.4/times, faults.String())
+%s`, partitions, scale*1e3, min(500, partitions), 0.4/scale, faults.String())
 }

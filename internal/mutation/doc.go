@@ -1,5 +1,4 @@
-// Package mutation holds no code but a test: it breaks the models in ways that
-// people break such models, one at a time, and asserts that the tests notice. All bugs
-// are compiled into the tests at once, and each process has the one that its environment
-// names.
+// Package mutation contains only a mutation test. It injects typical bugs into the models, one at a
+// time, and asserts that the tests catch each of them. All bugs are compiled into the test binaries
+// at once, and an environment variable selects the one that is active.
 package mutation

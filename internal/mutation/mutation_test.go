@@ -16,20 +16,20 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// TestEachBugHasItsPlace: the text that a bug replaces is there exactly once, as the code is today.
-func TestEachBugHasItsPlace(t *testing.T) {
+// The text that a mutation replaces must occur exactly once in the current source.
+func TestEachMutationMatchesSourceExactlyOnce(t *testing.T) {
 	for _, m := range mutations() {
 		text, err := os.ReadFile(filepath.Join("../..", m.file))
 		if n := strings.Count(string(text), m.old); err != nil || n != 1 {
-			t.Errorf("%s: its text is there %d times in %s (%v)", m.bug, n, m.file, err)
+			t.Errorf("%s: its text is there %d times in %s (%v)", m.description, n, m.file, err)
 		}
 	}
 }
 
-// TestMutations seeds each bug of the table and runs the tests that must notice it. A
-// bug that nobody notices fails.
-func TestMutations(t *testing.T) {
-	if !effort.Choose(false, false, true) {
+// TestEveryMutationIsCaught activates each mutation in turn and runs the tests that must catch it.
+// It fails if they pass.
+func TestEveryMutationIsCaught(t *testing.T) {
+	if !effort.ByTestMode(false, false, true) {
 		t.Skip("this builds the tests of the models again, and has some search for minutes: make long")
 	}
 	root, err := filepath.Abs("../..")
@@ -37,56 +37,57 @@ func TestMutations(t *testing.T) {
 		t.Fatal(err)
 	}
 	bugs := mutations()
-	programs := build(t, root, bugs)
-	healthy := map[string]string{}
+	binDir := buildMutatedTests(t, root, bugs)
+	testsByPackage := map[string]string{}
 	for number, m := range bugs {
-		healthy[m.pkg] += "|" + m.run
-		t.Run(strings.ReplaceAll(m.bug, " ", "_"), func(t *testing.T) {
+		testsByPackage[m.pkg] += "|" + m.testPattern
+		t.Run(strings.ReplaceAll(m.description, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			output, err := m.test(t.Context(), root, programs, number+1)
+			output, err := m.runTests(t.Context(), root, binDir, number+1)
 			var failed *exec.ExitError
 			switch {
 			case err == nil:
-				t.Errorf("nobody noticed that %s (%s in %s)", m.bug, m.run, m.pkg)
+				t.Errorf("nobody noticed that %s (%s in %s)", m.description, m.testPattern, m.pkg)
 			case !errors.As(err, &failed):
 				t.Fatalf("the tests did not run: %v", err)
 			case !strings.Contains(output, "--- FAIL"):
-				t.Errorf("the tests broke before they could notice that %s:\n%s", m.bug, output)
+				t.Errorf("the tests broke before they could notice that %s:\n%s", m.description, output)
 			default:
-				t.Logf("noticed: %s", firstComplaint(output))
+				t.Logf("noticed: %s", firstFailureMessage(output))
 			}
 		})
 	}
-	for pkg, run := range healthy {
+	for pkg, run := range testsByPackage {
 		t.Run("no bug in "+pkg, func(t *testing.T) {
 			t.Parallel()
-			m := mutation{pkg: pkg, run: run[1:], hours: "0.2"}
-			if output, err := m.test(t.Context(), root, programs, 0); err != nil {
+			m := mutation{pkg: pkg, testPattern: run[1:], swarmHours: "0.2"}
+			if output, err := m.runTests(t.Context(), root, binDir, 0); err != nil {
 				t.Errorf("without a bug: %v\n%s", err, output)
 			}
 		})
 	}
 }
 
-// test runs the tests that notice a bug, in a process that has it.
-func (m *mutation) test(ctx context.Context, root, programs string, number int) (output string, err error) {
-	args := []string{"-test.run", m.run}
-	if strings.Contains(m.run, swarm) {
-		args = append(args, "-swarm.hours="+m.hours, "-swarm.failures=1", fmt.Sprintf("-swarm.first=%d", max(1, m.first)))
+// runTests runs the tests that should catch the mutation, in a process where the mutation with the
+// given number is active.
+func (m *mutation) runTests(ctx context.Context, root, binDir string, number int) (output string, err error) {
+	args := []string{"-test.run", m.testPattern}
+	if strings.Contains(m.testPattern, swarmTestPattern) {
+		args = append(args, "-swarm.hours="+m.swarmHours, "-swarm.failures=1", fmt.Sprintf("-swarm.first=%d", max(1, m.firstSeed)))
 	}
-	if strings.Contains(m.run, dayRows) {
-		args = append(args, "-day.runs=20") // as many as make test has
+	if strings.Contains(m.testPattern, flowVsBatchTestPattern) {
+		args = append(args, "-day.runs=20") // the same number of runs as in make test
 	}
-	command := exec.CommandContext(ctx, filepath.Join(programs, filepath.Base(m.pkg)+".test"), args...)
+	command := exec.CommandContext(ctx, filepath.Join(binDir, filepath.Base(m.pkg)+".test"), args...)
 	command.Dir = filepath.Join(root, m.pkg)
-	command.Env = append(os.Environ(), variable+"="+strconv.Itoa(number), "GOMAXPROCS=1")
+	command.Env = append(os.Environ(), bugEnvVar+"="+strconv.Itoa(number), "GOMAXPROCS=1")
 	text, err := command.CombinedOutput()
 	return string(text), err
 }
 
-// build compiles the tests with all bugs in them, and returns their folder. The tree is
-// not touched: the compiler reads the broken files in place of the right ones.
-func build(t *testing.T, root string, bugs []mutation) (programs string) {
+// buildMutatedTests compiles the test binaries with all mutations in them and returns their
+// directory. It uses a compiler overlay, so the source tree is not modified.
+func buildMutatedTests(t *testing.T, root string, bugs []mutation) (binDir string) {
 	t.Helper()
 	dir := t.TempDir()
 	replace, files, packages := map[string]string{}, map[string]map[int]mutation{}, []string{}
@@ -98,23 +99,23 @@ func build(t *testing.T, root string, bugs []mutation) (programs string) {
 		packages = append(packages, m.pkg)
 	}
 	write := func(path, text string) {
-		broken := filepath.Join(dir, strings.ReplaceAll(path, string(filepath.Separator), "_"))
-		if err := os.WriteFile(broken, []byte(text), 0o600); err != nil {
+		mutated := filepath.Join(dir, strings.ReplaceAll(path, string(filepath.Separator), "_"))
+		if err := os.WriteFile(mutated, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		replace[filepath.Join(root, path)] = broken
+		replace[filepath.Join(root, path)] = mutated
 	}
 	for path, bugs := range files {
-		right, err := os.ReadFile(filepath.Join(root, path))
+		original, err := os.ReadFile(filepath.Join(root, path))
 		if err != nil {
 			t.Fatal(err)
 		}
-		name, broken, err := seeded(string(right), bugs)
+		name, mutated, err := injectMutations(string(original), bugs)
 		if err != nil {
 			t.Fatal(err)
 		}
-		write(path, broken)
-		write(filepath.Join(filepath.Dir(path), "the_bug.go"), fmt.Sprintf(theBug, name))
+		write(path, mutated)
+		write(filepath.Join(filepath.Dir(path), "the_bug.go"), fmt.Sprintf(bugSelectorSource, name))
 	}
 	text, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
@@ -134,8 +135,8 @@ func build(t *testing.T, root string, bugs []mutation) (programs string) {
 	return dir
 }
 
-// firstComplaint is the line that follows the failing test's name.
-func firstComplaint(output string) string {
+// firstFailureMessage returns the first message line after the name of the failing test.
+func firstFailureMessage(output string) string {
 	_, rest, _ := strings.Cut(output, "--- FAIL")
 	lines := strings.Split(rest, "\n")
 	for _, line := range lines[1:] {

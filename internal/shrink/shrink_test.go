@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-const scenario = `scenario: large
+const testScenario = `scenario: large
 cluster: {brokers: 3, kafka: "4.0"}
 consumers: [{group: a, members: 2}, {group: b, members: 3}]
 faults:
@@ -13,8 +13,8 @@ faults:
   - {at: 2 s, kind: add_brokers, count: 1}
 `
 
-func TestOnlyWhatCausesTheFailureRemains(t *testing.T) {
-	got := YAML(scenario, func(text string) bool {
+func TestShrinkingKeepsOnlyTheFailureCause(t *testing.T) {
+	got := YAML(testScenario, func(text string) bool {
 		return strings.Contains(text, "add_brokers") && strings.Contains(text, "group: b") && strings.Contains(text, "4.0")
 	})
 	const want = "cluster:\n  kafka: \"4.0\"\nconsumers:\n- group: b\nfaults:\n- kind: add_brokers\n"
@@ -25,7 +25,7 @@ func TestOnlyWhatCausesTheFailureRemains(t *testing.T) {
 
 // The fault can be removed only after the group, which comes earlier in the file, has been removed.
 func TestShrinkingRepeatsUntilNothingChanges(t *testing.T) {
-	got := YAML(scenario, func(text string) bool {
+	got := YAML(testScenario, func(text string) bool {
 		return strings.Contains(text, "large") && (strings.Contains(text, "broker_crash") || !strings.Contains(text, "group"))
 	})
 	if want := "scenario: large\n"; got != want {
@@ -34,7 +34,7 @@ func TestShrinkingRepeatsUntilNothingChanges(t *testing.T) {
 }
 
 func TestADocumentThatCannotShrinkIsUnchanged(t *testing.T) {
-	if got := YAML(scenario, func(string) bool { return false }); got != scenario {
+	if got := YAML(testScenario, func(string) bool { return false }); got != testScenario {
 		t.Errorf("got\n%s", got)
 	}
 }

@@ -20,60 +20,62 @@ func isCore(pkg string) bool {
 	return layer >= 0 && layer <= layerOf(module)
 }
 
-// outside are the packages that would let the core reach the world.
-func outside() []string {
+// forbiddenCoreImports returns the packages that would give the core access to the network or to
+// other processes.
+func forbiddenCoreImports() []string {
 	return []string{"net", "net/http", "net/rpc", "os/exec", "os/signal", "plugin"}
 }
 
-func TestCoreReachesNothingOutside(t *testing.T) {
-	effort.Slow(t)
+func TestCoreImportsNoNetworkOrProcessPackages(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	packages := listDeps(t)
-	for _, p := range listOwn(t) {
+	for _, p := range listModulePackages(t) {
 		if !isCore(p.ImportPath) {
 			continue
 		}
-		for _, target := range outside() {
-			if path := pathTo(packages, p.ImportPath, target); path != nil {
+		for _, target := range forbiddenCoreImports() {
+			if path := shortestImportChain(packages, p.ImportPath, target); path != nil {
 				t.Errorf("the core reaches %s: %s", target, strings.Join(path, " -> "))
 			}
 		}
 	}
 }
 
-func TestPathToFindsTheWay(t *testing.T) {
+func TestShortestImportChain(t *testing.T) {
 	t.Parallel()
-	packages := map[string]listed{
+	packages := map[string]listedPackage{
 		"kafkasim/sim": {Imports: []string{"a", "c"}},
 		"a":            {Imports: []string{"b", "a"}},
 		"b":            {Imports: []string{"net"}},
 		"os/exec":      {Imports: []string{"c"}},
 	}
-	if got, want := strings.Join(pathTo(packages, "kafkasim/sim", "net"), " "), "kafkasim/sim a b net"; got != want {
+	if got, want := strings.Join(shortestImportChain(packages, "kafkasim/sim", "net"), " "), "kafkasim/sim a b net"; got != want {
 		t.Errorf("path to net = %q, want %q", got, want)
 	}
-	if got := pathTo(packages, "kafkasim/sim", "os/exec"); got != nil {
+	if got := shortestImportChain(packages, "kafkasim/sim", "os/exec"); got != nil {
 		t.Errorf("path to os/exec = %v, want none: nothing imports it", got)
 	}
 }
 
-// pathTo is a shortest chain of imports from one package to another, or nil.
-func pathTo(packages map[string]listed, from, to string) []string {
-	before := map[string]string{from: ""}
+// shortestImportChain returns a shortest chain of imports from one package to another, or nil if
+// there is none.
+func shortestImportChain(packages map[string]listedPackage, from, to string) []string {
+	parent := map[string]string{from: ""}
 	queue := []string{from}
 	for len(queue) > 0 {
 		at := queue[0]
 		queue = queue[1:]
 		if at == to {
 			var path []string
-			for p := at; p != ""; p = before[p] {
+			for p := at; p != ""; p = parent[p] {
 				path = append([]string{p}, path...)
 			}
 			return path
 		}
 		for _, next := range packages[at].Imports {
-			if _, seen := before[next]; !seen {
-				before[next] = at
+			if _, seen := parent[next]; !seen {
+				parent[next] = at
 				queue = append(queue, next)
 			}
 		}

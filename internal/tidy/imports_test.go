@@ -8,7 +8,9 @@ import (
 
 // layers lists the top-level folders from the lowest to the highest. The empty name is the root
 // package.
-func layers() []string { return []string{"sim", "scenarios", "models", "reports", "", "harness", "cmd"} }
+func layers() []string {
+	return []string{"sim", "scenarios", "models", "reports", "", "harness", "cmd"}
+}
 
 // layerOf returns the index in layers of a package, or -1 if it belongs to no layer.
 func layerOf(importPath string) int {
@@ -19,9 +21,9 @@ func layerOf(importPath string) int {
 	return slices.Index(layers(), folder)
 }
 
-func TestImportsRunOneWay(t *testing.T) {
+func TestNoPackageImportsAHigherLayer(t *testing.T) {
 	t.Parallel()
-	for _, p := range listOwn(t) {
+	for _, p := range listModulePackages(t) {
 		if strings.HasPrefix(p.ImportPath, module+"/internal/") {
 			continue // test support, which may use any layer
 		}

@@ -10,21 +10,21 @@ import (
 	"testing"
 )
 
-// listed is what these tests need of `go list -json`.
-type listed struct {
+// listedPackage holds the fields of `go list -json` that these tests use.
+type listedPackage struct {
 	ImportPath string
 	Dir        string
-	Export     string // file with the package's types
+	Export     string // path of the file with the package's export data
 	GoFiles    []string
 	Imports    []string
 	Standard   bool
 }
 
-// listOwn lists the packages of this module.
-func listOwn(t *testing.T) []listed {
+// listModulePackages lists the packages of this module.
+func listModulePackages(t *testing.T) []listedPackage {
 	t.Helper()
-	var own []listed
-	for _, p := range list(t, "-json=ImportPath,Dir,GoFiles,Imports", module+"/...") {
+	var own []listedPackage
+	for _, p := range goList(t, "-json=ImportPath,Dir,GoFiles,Imports", module+"/...") {
 		if !strings.HasPrefix(p.ImportPath, module+"/.") {
 			own = append(own, p)
 		}
@@ -35,27 +35,28 @@ func listOwn(t *testing.T) []listed {
 	return own
 }
 
-// listDeps lists this module's packages and all that they import, by path.
-func listDeps(t *testing.T) map[string]listed {
+// listDeps returns this module's packages and all their dependencies, keyed by import path.
+func listDeps(t *testing.T) map[string]listedPackage {
 	t.Helper()
-	return byPath(list(t, "-deps", "-json=ImportPath,Imports,Standard", module+"/..."))
+	return indexByImportPath(goList(t, "-deps", "-json=ImportPath,Imports,Standard", module+"/..."))
 }
 
-// listTypes lists the same with files of their types, which it compiles.
-func listTypes(t *testing.T) map[string]listed {
+// listDepsWithExportData compiles this module's packages and their dependencies and returns them
+// with their export data files, keyed by import path.
+func listDepsWithExportData(t *testing.T) map[string]listedPackage {
 	t.Helper()
-	return byPath(list(t, "-deps", "-export", "-json=ImportPath,Export", module+"/..."))
+	return indexByImportPath(goList(t, "-deps", "-export", "-json=ImportPath,Export", module+"/..."))
 }
 
-func byPath(packages []listed) map[string]listed {
-	m := make(map[string]listed, len(packages))
+func indexByImportPath(packages []listedPackage) map[string]listedPackage {
+	m := make(map[string]listedPackage, len(packages))
 	for _, p := range packages {
 		m[p.ImportPath] = p
 	}
 	return m
 }
 
-func list(t *testing.T, args ...string) []listed {
+func goList(t *testing.T, args ...string) []listedPackage {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)
@@ -63,9 +64,9 @@ func list(t *testing.T, args ...string) []listed {
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("go list %s: %v\n%s", strings.Join(args, " "), err, stderr.String())
 	}
-	var packages []listed
+	var packages []listedPackage
 	for decoder := json.NewDecoder(&stdout); ; {
-		var p listed
+		var p listedPackage
 		err := decoder.Decode(&p)
 		if errors.Is(err, io.EOF) {
 			return packages

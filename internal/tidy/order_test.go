@@ -17,13 +17,12 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// TestCoreHasNoAccidentalOrder type-checks every package of the core and
-// refuses what would let the scheduler or the runtime's map order into a
-// result.
-func TestCoreHasNoAccidentalOrder(t *testing.T) {
-	effort.Slow(t)
+// TestCoreHasNoMapIterationOrGoroutines type-checks every core package and rejects code that would
+// let goroutine scheduling or map iteration order affect a result.
+func TestCoreHasNoMapIterationOrGoroutines(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	exports := listTypes(t)
+	exports := listDepsWithExportData(t)
 	lookup := func(path string) (io.ReadCloser, error) {
 		p, found := exports[path]
 		if !found || p.Export == "" {
@@ -33,7 +32,7 @@ func TestCoreHasNoAccidentalOrder(t *testing.T) {
 	}
 	fset := token.NewFileSet()
 	types := importer.ForCompiler(fset, "gc", lookup)
-	for _, p := range listOwn(t) {
+	for _, p := range listModulePackages(t) {
 		if !isCore(p.ImportPath) {
 			continue
 		}
@@ -45,13 +44,13 @@ func TestCoreHasNoAccidentalOrder(t *testing.T) {
 			}
 			files = append(files, file)
 		}
-		for _, finding := range disorder(t, fset, types, p.ImportPath, files) {
+		for _, finding := range findNondeterminism(t, fset, types, p.ImportPath, files) {
 			t.Error(finding)
 		}
 	}
 }
 
-func TestDisorderIsSeen(t *testing.T) {
+func TestFindNondeterminism(t *testing.T) {
 	t.Parallel()
 	const source = `package bad
 type ages map[string]int
@@ -74,7 +73,7 @@ func g[M ~map[string]int](m M) (n int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := strings.Join(disorder(t, fset, importer.Default(), "kafkasim/models/batch", []*ast.File{file}), "\n")
+	got := strings.Join(findNondeterminism(t, fset, importer.Default(), "kafkasim/models/batch", []*ast.File{file}), "\n")
 	for _, line := range []string{"bad.go:4:", "bad.go:5:", "bad.go:8:", "bad.go:9:", "bad.go:13:"} {
 		if !strings.Contains(got, line) {
 			t.Errorf("nothing said of %s", line)
@@ -85,10 +84,10 @@ func g[M ~map[string]int](m M) (n int) {
 	}
 }
 
-// disorder lists, as FILE:LINE:COL: what, each range over a map without a
-// reason and each goroutine of a package. The packages that run replications
-// in parallel may start goroutines.
-func disorder(t *testing.T, fset *token.FileSet, imports types.Importer, path string, files []*ast.File) []string {
+// findNondeterminism returns a "FILE:LINE:COL: message" finding for each goroutine in a package and
+// each range over a map that has no justifying comment. The packages that run replications in
+// parallel may start goroutines.
+func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importer, path string, files []*ast.File) []string {
 	t.Helper()
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
 	config := types.Config{Importer: imports}
@@ -97,14 +96,14 @@ func disorder(t *testing.T, fset *token.FileSet, imports types.Importer, path st
 	}
 	var findings []string
 	for _, file := range files {
-		excused := excusedLines(fset, file)
+		exempt := exemptLines(fset, file)
 		report := func(node ast.Node, what string) {
 			findings = append(findings, fmt.Sprintf("%s: %s", fset.Position(node.Pos()), what))
 		}
 		ast.Inspect(file, func(node ast.Node) bool {
 			switch node := node.(type) {
 			case *ast.RangeStmt:
-				if isMap(info.TypeOf(node.X)) && !excused[fset.Position(node.Pos()).Line] {
+				if isMap(info.TypeOf(node.X)) && !exempt[fset.Position(node.Pos()).Line] {
 					report(node, "range over a map, whose order is random: sort the keys, or end the line in // order: and the reason")
 				}
 			case *ast.GoStmt:
@@ -118,13 +117,13 @@ func disorder(t *testing.T, fset *token.FileSet, imports types.Importer, path st
 	return findings
 }
 
-// excusedLines are the lines that end in a comment // order: with a reason.
-func excusedLines(fset *token.FileSet, file *ast.File) map[int]bool {
-	excuse := regexp.MustCompile(`^// ?order: \S`)
+// exemptLines returns the lines that end in an "order:" comment with a reason.
+func exemptLines(fset *token.FileSet, file *ast.File) map[int]bool {
+	exemption := regexp.MustCompile(`^// ?order: \S`)
 	lines := map[int]bool{}
 	for _, group := range file.Comments {
 		for _, comment := range group.List {
-			if excuse.MatchString(comment.Text) {
+			if exemption.MatchString(comment.Text) {
 				lines[fset.Position(comment.Pos()).Line] = true
 			}
 		}
@@ -150,8 +149,8 @@ func isMap(t types.Type) bool {
 	return false
 }
 
-// mayBeMap reports whether a term of a constraint, a union or a single type,
-// is a map.
+// mayBeMap reports whether a constraint element, which is a union or a single type, includes a map
+// type.
 func mayBeMap(t types.Type) bool {
 	union, isUnion := t.(*types.Union)
 	if !isUnion {

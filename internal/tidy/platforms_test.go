@@ -18,43 +18,44 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// TestTheCommandIsForEachSystem: all that `make dist` builds for other systems has its types there. Code, which would take minutes, is
-// not made, and of other modules only what they offer is looked at.
-func TestTheCommandIsForEachSystem(t *testing.T) {
-	effort.Slow(t)
+// The command must type-check on each operating system that `make dist` builds for. The test does
+// not compile it, which would take minutes, and it checks only the declarations of other modules.
+func TestCommandTypeChecksOnOtherPlatforms(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	for _, system := range []string{"windows", "darwin"}[:effort.Choose(1, 1, 2)] { // what Linux alone has, Windows lacks too
-		t.Run(system, func(t *testing.T) {
+	for _, goos := range []string{"windows", "darwin"}[:effort.ByTestMode(1, 1, 2)] { // Windows suffices to catch Linux-only code
+		t.Run(goos, func(t *testing.T) {
 			t.Parallel()
-			known := typed{"unsafe": types.Unsafe}
-			for _, p := range parts(t, system) {
+			known := mapImporter{"unsafe": types.Unsafe}
+			for _, p := range listCommandPackages(t, goos) {
 				if p.ImportPath != "unsafe" {
-					known[p.ImportPath] = p.check(t, known)
+					known[p.ImportPath] = p.typeCheck(t, known)
 				}
 			}
 		})
 	}
 }
 
-// A part is a package as `go list` tells of it.
-type part struct {
+// A commandPackage is a package of the kafkasim command as `go list` describes it.
+type commandPackage struct {
 	ImportPath, Dir string
 	GoFiles         []string
 	ImportMap       map[string]string
 	Module          *struct{ Main bool }
 }
 
-// parts are all packages of the command, each behind those that it imports.
-func parts(t *testing.T, system string) (all []part) {
+// listCommandPackages returns all packages of the command for an operating system, with
+// dependencies first.
+func listCommandPackages(t *testing.T, goos string) (all []commandPackage) {
 	t.Helper()
 	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-json=ImportPath,Dir,GoFiles,ImportMap,Module", "./cmd/kafkasim")
-	list.Dir, list.Env = "../..", append(os.Environ(), "GOOS="+system, "GOARCH=amd64", "CGO_ENABLED=0")
+	list.Dir, list.Env = "../..", append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "CGO_ENABLED=0")
 	text, err := list.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for d := json.NewDecoder(strings.NewReader(string(text))); ; {
-		var p part
+		var p commandPackage
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
 			return all
 		} else if err != nil {
@@ -64,11 +65,11 @@ func parts(t *testing.T, system string) (all []part) {
 	}
 }
 
-type typed map[string]*types.Package
+type mapImporter map[string]*types.Package
 
-func (i typed) Import(path string) (*types.Package, error) { return i[path], nil }
+func (i mapImporter) Import(path string) (*types.Package, error) { return i[path], nil }
 
-func (p *part) check(t *testing.T, known typed) *types.Package {
+func (p *commandPackage) typeCheck(t *testing.T, known mapImporter) *types.Package {
 	t.Helper()
 	files := token.NewFileSet()
 	var trees []*ast.File
@@ -79,16 +80,16 @@ func (p *part) check(t *testing.T, known typed) *types.Package {
 		}
 		trees = append(trees, tree)
 	}
-	ours := p.Module != nil && p.Module.Main
+	inModule := p.Module != nil && p.Module.Main
 	imports := maps.Clone(known)
-	for path, is := range p.ImportMap { // of what the standard library has copied
-		imports[path] = known[is]
+	for path, actualPath := range p.ImportMap { // resolves packages vendored in the standard library
+		imports[path] = known[actualPath]
 	}
-	config := types.Config{Importer: imports, IgnoreFuncBodies: !ours, Sizes: types.SizesFor("gc", "amd64"), Error: func(err error) {
-		if ours {
+	config := types.Config{Importer: imports, IgnoreFuncBodies: !inModule, Sizes: types.SizesFor("gc", "amd64"), Error: func(err error) {
+		if inModule {
 			t.Error(err)
 		}
 	}}
-	checked, _ := config.Check(p.ImportPath, files, trees, nil) // Error has said it
+	checked, _ := config.Check(p.ImportPath, files, trees, nil) // config.Error has already reported any errors
 	return checked
 }

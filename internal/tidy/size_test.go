@@ -9,11 +9,10 @@ import (
 	"testing"
 )
 
-// maxLines is how long a Go file may be: what does not fit in it has more than
-// one subject.
+// maxLines is the maximum length of a Go file. A longer file usually covers more than one subject.
 const maxLines = 600
 
-func TestFilesAreShort(t *testing.T) {
+func TestGoFilesStayWithinLineLimit(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("..", "..")
 	seen := 0

@@ -21,11 +21,12 @@ func readRootFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// A folder that is missing from one of these lists leaves users with a stale binary.
+// The source lists in action.yml and the Makefile must include every folder of the binary.
+// Otherwise users get a stale binary.
 func TestSourceListsCoverTheBinary(t *testing.T) {
 	t.Parallel()
 	needed := []string{"go.mod", "go.sum"}
-	for _, p := range list(t, "-deps", "-json=ImportPath", module+"/cmd/kafkasim") {
+	for _, p := range goList(t, "-deps", "-json=ImportPath", module+"/cmd/kafkasim") {
 		if path, own := strings.CutPrefix(p.ImportPath, module+"/"); own {
 			folder, _, _ := strings.Cut(path, "/")
 			needed = append(needed, folder)

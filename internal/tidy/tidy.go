@@ -1,7 +1,6 @@
-// Package tidy tests the house rules that no linter sees: which way the arrows
-// between our packages point, what the core reaches through other people's
-// modules, that nothing ranges over a map into an order, that no replication
-// starts a goroutine, and how long a file may be.
+// Package tidy tests project rules that no linter checks: the direction of imports between
+// packages, what the core packages reach through third-party modules, that no result depends on map
+// iteration order, that no replication starts a goroutine, and the maximum file length.
 //
-// It holds tests only; ARCHITECTURE.md gives the reasons.
+// It contains only tests. ARCHITECTURE.md gives the reasons.
 package tidy

@@ -10,159 +10,160 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A scaling is how many members a group is to have, and the autoscaler that says so. Each
-// member that there may be has its place in the plan; those with the lowest numbers are
-// wanted. So the newest go first, as Kubernetes removes pods that are not ready yet, and
-// then those that have been for the shortest time (pkg/controller/controller_utils.go,
+// A groupScaler holds a group's desired size and the autoscaler that sets it. The topology has a
+// slot for every potential member, and those with the lowest numbers run. The newest members are
+// therefore removed first, just as Kubernetes first removes pods that are not ready and then those
+// that have been ready for the shortest time (pkg/controller/controller_utils.go,
 // ActivePodsWithRanks).
-type scaling struct {
-	group   int
-	scaler  autoscale.Scaler // nil: nothing changes the group
-	members int              // consumers that are wanted: whole pods
-	joins   []sim.Time       // by number: when its process has started
-	record  autoscale.Record
+type groupScaler struct {
+	group          int
+	scaler         autoscale.Scaler // nil if the group has no autoscaler
+	desiredMembers int              // always a whole number of pods
+	startedAt      []sim.Time       // per member: when its process has finished starting
+	history        autoscale.History
 
-	view   autoscale.View
-	looked sim.Time
-	done   workDone // by then
+	view           autoscale.GroupState
+	lastPollAt     sim.Time
+	workAtLastPoll processingTotals // the group's processing totals at lastPollAt
 }
 
-// A workDone is what group members have done since the run began.
-type workDone struct {
-	records int64
-	worked  time.Duration
+// processingTotals holds the records processed and the time spent processing since the run began.
+type processingTotals struct {
+	records  int64
+	busyTime time.Duration
 }
 
-// newScaling is a group as it begins.
-func newScaling(spec *scenario.Group, group int, seed uint64) scaling {
-	s := scaling{group: group, members: spec.Members, joins: make([]sim.Time, spec.MostMembers()), looked: sim.Time(prologue)}
+// newGroupScaler returns the scaling state of a group at its initial size.
+func newGroupScaler(spec *scenario.Group, group int, seed uint64) groupScaler {
+	s := groupScaler{group: group, desiredMembers: spec.Members, startedAt: make([]sim.Time, spec.MaxMembers()), lastPollAt: sim.Time(prologueDuration)}
 	if a := spec.Autoscaler; a != nil {
-		s.scaler = autoscale.Begin(spec.Name, a, seed)
+		s.scaler = autoscale.NewForGroup(spec.Name, a, seed)
 	}
 	return s
 }
 
-// plan schedules the next look.
-func (s *scaling) plan(w *world) {
+// schedulePoll schedules the autoscaler's next evaluation.
+func (s *groupScaler) schedulePoll(w *world) {
 	if s.scaler != nil {
-		w.engine.Schedule(sim.Time(prologue).Add(s.scaler.Next()), evScaler, sim.Entity(s.group), 0)
+		w.engine.Schedule(sim.Time(prologueDuration).Add(s.scaler.Next()), evAutoscalerPoll, sim.Entity(s.group), 0)
 	}
 }
 
-// look lets the autoscaler see the group, and does what it says.
-func (s *scaling) look(w *world, now sim.Time) {
-	s.see(w, now)
-	d := s.scaler.Look(&s.view)
-	s.record.Add(now.Sub(sim.Time(prologue)), s.view.Members, d)
-	s.ask(w, now, d.Members)
-	s.plan(w)
+// poll evaluates the autoscaler on the group's current metrics and applies its decision.
+func (s *groupScaler) poll(w *world, now sim.Time) {
+	s.updateView(w, now)
+	d := s.scaler.Evaluate(&s.view)
+	s.history.Add(now.Sub(sim.Time(prologueDuration)), s.view.Members, d)
+	s.scaleTo(w, now, d.Members)
+	s.schedulePoll(w)
 }
 
-// ask sets the number of pods. A paused member reacts when it resumes.
-func (s *scaling) ask(w *world, now sim.Time, pods int) {
-	g := &w.plan.spec.Groups[s.group]
-	pods = min(pods, g.MostPods())
-	before := g.PodsFor(s.members)
-	s.members = pods * g.PerPod()
-	first := w.plan.memberAt + w.plan.groups[s.group].first
+// scaleTo sets the group's number of pods. A paused member reacts only when it resumes.
+func (s *groupScaler) scaleTo(w *world, now sim.Time, pods int) {
+	g := &w.topology.spec.Groups[s.group]
+	pods = min(pods, g.MaxPods())
+	before := g.PodsFor(s.desiredMembers)
+	s.desiredMembers = pods * g.ConsumersPerPod()
+	first := w.topology.firstMemberNode + w.topology.groups[s.group].firstMember
 	for n := before; n < pods; n++ {
-		m := nodes.Member{Group: s.group, Number: n}
-		w.injector.startAt(w.cluster.consumers.nodes.Ask(now, m), m)
+		m := nodes.Member{Group: s.group, Index: n}
+		w.injector.startPod(w.cluster.consumers.nodePools.Schedule(now, m), m)
 	}
 	for n := before - 1; n >= pods; n-- {
 		for i := range g.ConsumersOf(n) {
-			w.engine.Schedule(now, evScaled, sim.Entity(first+i), 0)
+			w.engine.Schedule(now, evReconcileMember, sim.Entity(first+i), 0)
 		}
-		if next, moved := w.cluster.consumers.nodes.Release(now, nodes.Member{Group: s.group, Number: n}); moved {
-			w.injector.startAt(next.At, next.Member)
+		if next, moved := w.cluster.consumers.nodePools.Release(now, nodes.Member{Group: s.group, Index: n}); moved {
+			w.injector.startPod(next.At, next.Member)
 		}
 	}
 }
 
-// wants says whether a member is to run now.
-func (s *scaling) wants(now sim.Time, number int) bool {
-	return number < s.members && s.joins[number] <= now
+// shouldRun reports whether the member with the given number should be running at now.
+func (s *groupScaler) shouldRun(now sim.Time, number int) bool {
+	return number < s.desiredMembers && s.startedAt[number] <= now
 }
 
-// follow brings a member to what is wanted of it: one that still closes starts again when it
-// is gone, and one that has not started yet never does.
-func (s *scaling) follow(w *world, now sim.Time, i memberID) {
+// reconcileMember starts or stops a member to match the desired size. A member that is still
+// closing restarts once it has stopped, and a surplus member that has not started yet never starts.
+func (s *groupScaler) reconcileMember(w *world, now sim.Time, i memberID) {
 	m := &w.cluster.consumers.members[i]
 	switch {
-	case s.wants(now, m.number):
-		w.clients.bringMemberBack(now, i)
-	case m.number >= s.members:
-		m.returns = false
+	case s.shouldRun(now, m.number):
+		w.clients.startMemberIfWanted(now, i)
+	case m.number >= s.desiredMembers:
+		m.restartAfterClose = false
 		w.clients.stopMember(now, i)
 	}
 }
 
-// see looks at the group as an admin client does, and at what its members say of themselves.
-func (s *scaling) see(w *world, now sim.Time) {
-	v, g := &s.view, &w.plan.spec.Groups[s.group]
-	v.Members, v.Ready, v.Processed, v.Busy = g.PodsFor(s.members), 0, 0, 0
-	_, v.LagTime = w.cluster.lagNow(now, s.group)
-	s.offsets(w)
-	var done workDone
-	there := time.Duration(0) // of the members that run, since the last look
-	gp := &w.plan.groups[s.group]
-	for n := range gp.count {
-		m := &w.cluster.consumers.members[gp.first+n]
-		done.add(m.doneBy(now))
-		if !m.down && m.stop == notStopping {
-			v.Ready++
-			there += now.Sub(max(s.looked, s.joins[n]))
+// updateView collects the autoscaler's inputs: the offsets that an admin client would see and the
+// metrics that the members report.
+func (s *groupScaler) updateView(w *world, now sim.Time) {
+	v, g := &s.view, &w.topology.spec.Groups[s.group]
+	v.Members, v.ReadyMembers, v.ProcessedPerSecond, v.Utilization = g.PodsFor(s.desiredMembers), 0, 0, 0
+	_, v.LagTime = w.cluster.currentLag(now, s.group)
+	s.collectOffsets(w)
+	var done processingTotals
+	uptime := time.Duration(0) // summed over running members since the last poll
+	gp := &w.topology.groups[s.group]
+	for n := range gp.maxMembers {
+		m := &w.cluster.consumers.members[gp.firstMember+n]
+		done.add(m.totalsAt(now))
+		if !m.down && m.stopStage == notStopping {
+			v.ReadyMembers++
+			uptime += now.Sub(max(s.lastPollAt, s.startedAt[n]))
 		}
 	}
-	v.Ready = g.PodsFor(v.Ready)
-	if since := now.Sub(s.looked); since > 0 {
-		v.Processed = float64(done.records-s.done.records) / since.Seconds()
+	v.ReadyMembers = g.PodsFor(v.ReadyMembers)
+	if elapsed := now.Sub(s.lastPollAt); elapsed > 0 {
+		v.ProcessedPerSecond = float64(done.records-s.workAtLastPoll.records) / elapsed.Seconds()
 	}
-	if there > 0 {
-		v.Busy = min(1, float64(done.worked-s.done.worked)/float64(there))
+	if uptime > 0 {
+		v.Utilization = min(1, float64(done.busyTime-s.workAtLastPoll.busyTime)/float64(uptime))
 	}
-	s.looked, s.done = now, done
+	s.lastPollAt, s.workAtLastPoll = now, done
 }
 
-// offsets are those that brokers tell: nothing of a partition without a leader, and nothing at
-// all while the group has no coordinator.
-func (s *scaling) offsets(w *world) {
+// collectOffsets gathers the offsets that brokers report for the group. Leaderless partitions are
+// omitted, and nothing is reported while the group has no coordinator.
+func (s *groupScaler) collectOffsets(w *world) {
 	v := &s.view
 	v.Partitions = v.Partitions[:0]
 	g := &w.cluster.consumers.groups[s.group]
 	if g.coordinator < 0 {
 		return
 	}
-	for flat, at := range w.plan.groups[s.group].partitions {
-		if rep, led := w.cluster.highWatermark(at.partition); led && !w.hidden(at.partition) {
-			v.Partitions = append(v.Partitions, autoscale.Offsets{
-				Start: int64(rep.log.start), End: int64(rep.hw), Committed: int64(g.committed[flat]),
+	for flat, at := range w.topology.groups[s.group].partitions {
+		if rep, led := w.cluster.leaderOf(at.partition); led && !w.isNotYetAdded(at.partition) {
+			v.Partitions = append(v.Partitions, autoscale.PartitionOffsets{
+				Start: int64(rep.log.start), End: int64(rep.hw), Committed: int64(g.committedOffsets[flat]),
 			})
 		}
 	}
 }
 
-// decisions are those of all autoscalers.
-func decisions(spec *scenario.Spec, groups []scaling) []result.Decision {
-	records := make([]autoscale.Record, 0, len(groups))
+// scalingDecisions returns the decisions of all autoscalers.
+func scalingDecisions(spec *scenario.Spec, groups []groupScaler) []result.Decision {
+	records := make([]autoscale.History, 0, len(groups))
 	for g := range groups {
-		records = append(records, groups[g].record)
+		records = append(records, groups[g].history)
 	}
-	return result.Decisions(spec, records)
+	return result.CollectDecisions(spec, records)
 }
 
-func (e *workDone) add(o workDone) {
+func (e *processingTotals) add(o processingTotals) {
 	e.records += o.records
-	e.worked += o.worked
+	e.busyTime += o.busyTime
 }
 
-// doneBy is what a member has done until now, the poll in hand included.
-func (m *memberState) doneBy(now sim.Time) workDone {
-	e := m.before
-	if m.processing && now > m.workFrom {
-		e.worked += now.Sub(m.workFrom)
-		for k := range m.polled {
-			if m.workFrom.Add(m.polled[k].done) <= now && m.polled[k].trial != postponed {
+// totalsAt returns a member's processing totals at now, including the poll that it is processing.
+func (m *memberState) totalsAt(now sim.Time) processingTotals {
+	e := m.priorWork
+	if m.processing && now > m.processingStart {
+		e.busyTime += now.Sub(m.processingStart)
+		for k := range m.polledRecords {
+			if m.processingStart.Add(m.polledRecords[k].finishDelay) <= now && m.polledRecords[k].result != attemptPostponed {
 				e.records++
 			}
 		}

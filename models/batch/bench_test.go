@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// steady is a healthy cluster under steady load: what the plane spends its time
-// on. It is long enough that no benchmark reaches its end.
-const steady = `
+// steadyScenario is a healthy cluster under constant load, which is where the batch model spends
+// most of its time. It is long enough that no benchmark reaches its end.
+const steadyScenario = `
 scenario: steady
 duration: 100 h
 drain: 1 s
@@ -28,8 +28,8 @@ consumers:
      config: {partition.assignment.strategy: cooperative-sticky}}
 `
 
-// parse is a spec of text, or the end of the test.
-func parse(tb testing.TB, text string) *scenario.Spec {
+// mustParse parses a scenario and fails the test if it is invalid.
+func mustParse(tb testing.TB, text string) *scenario.Spec {
 	tb.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
 	if len(problems) > 0 {
@@ -38,27 +38,26 @@ func parse(tb testing.TB, text string) *scenario.Spec {
 	return spec
 }
 
-// warm returns a world of text that has run until the given scenario time.
-func warm(tb testing.TB, text string, until time.Duration) *world {
+// runWorldUntil returns a world that has run the scenario in text up to the given scenario time.
+func runWorldUntil(tb testing.TB, text string, until time.Duration) *world {
 	tb.Helper()
-	plane, err := New(parse(tb, text))
+	model, err := New(mustParse(tb, text))
 	if err != nil {
 		tb.Fatal(err)
 	}
-	w := &plane.NewRunner().world
-	w.reset(plane.shared, 0)
-	for w.engine.Now() < sim.Time(prologue).Add(until) && w.step() {
+	w := &model.NewRunner().world
+	w.reset(model.prepared, 0)
+	for w.engine.Now() < sim.Time(prologueDuration).Add(until) && w.step() {
 	}
 	return w
 }
 
-// BenchmarkEvents is the cost of an event of the batch plane with the whole
-// protocol, beside the bare engine with as many pending events; "in turn" runs
-// chunks of both alternately and prints how many times the bare engine's an event
-// of the plane costs.
+// BenchmarkEvents compares the cost of an event in the batch model with that in the bare engine,
+// with the same number of pending events. The "in turn" case alternates between the two and reports
+// the ratio of their costs.
 func BenchmarkEvents(b *testing.B) {
 	b.Run("batch plane", func(b *testing.B) {
-		w := roomy(b, b.N)
+		w := preallocatedWorld(b, b.N)
 		b.ReportAllocs()
 		b.ResetTimer()
 		for range b.N {
@@ -68,7 +67,7 @@ func BenchmarkEvents(b *testing.B) {
 		b.ReportMetric(float64(w.engine.Len()), "pending")
 	})
 	b.Run("bare engine", func(b *testing.B) {
-		h := newHold(b)
+		h := newHoldModel(b)
 		b.ReportAllocs()
 		b.ResetTimer()
 		for range b.N {
@@ -78,8 +77,8 @@ func BenchmarkEvents(b *testing.B) {
 	})
 	b.Run("in turn", func(b *testing.B) {
 		const chunk = 10_000
-		w, h := roomy(b, b.N), newHold(b)
-		var plane, bare time.Duration
+		w, h := preallocatedWorld(b, b.N), newHoldModel(b)
+		var model, bare time.Duration
 		b.ResetTimer()
 		for done := 0; done < b.N; done += chunk {
 			n := min(chunk, b.N-done)
@@ -91,15 +90,16 @@ func BenchmarkEvents(b *testing.B) {
 			for range n {
 				h.step()
 			}
-			plane += middle.Sub(begin)
+			model += middle.Sub(begin)
 			bare += time.Since(middle)
 		}
-		b.ReportMetric(float64(plane)/float64(bare), "x-bare")
+		b.ReportMetric(float64(model)/float64(bare), "x-bare")
 	})
 }
 
-// BenchmarkFeatures is what transactions and the group protocol of KIP-848 cost: how many times as long as without
-// them a run of as many records takes, in turns of 100 ms of the scenario.
+// BenchmarkFeatures measures the overhead of transactions and of the KIP-848 group protocol. It
+// reports the run time relative to the same load without the feature, alternating between the two
+// every 100 ms of simulated time.
 func BenchmarkFeatures(b *testing.B) {
 	const start, turn = 20 * time.Second, 100 * time.Millisecond
 	for _, with := range []struct {
@@ -110,13 +110,13 @@ func BenchmarkFeatures(b *testing.B) {
 		{"protocol consumer", strings.NewReplacer("protocol: cooperative", "protocol: consumer", "partition.assignment.strategy: cooperative-sticky", "")},
 	} {
 		b.Run(with.name, func(b *testing.B) {
-			worlds := [2]*world{warm(b, steady, start), warm(b, with.change.Replace(steady), start)}
+			worlds := [2]*world{runWorldUntil(b, steadyScenario, start), runWorldUntil(b, with.change.Replace(steadyScenario), start)}
 			var took [2]time.Duration
 			b.ResetTimer()
 			for n := range b.N {
 				for i, w := range worlds {
 					begin := time.Now()
-					w.advance(start + time.Duration(n+1)*turn)
+					w.advanceTo(start + time.Duration(n+1)*turn)
 					took[i] += time.Since(begin)
 				}
 			}
@@ -125,55 +125,56 @@ func BenchmarkFeatures(b *testing.B) {
 	}
 }
 
-// roomy is a steady world with room for the records and batches of n events.
-func roomy(tb testing.TB, n int) *world {
+// preallocatedWorld returns a steady-state world with capacity for the records and batches of n
+// more events.
+func preallocatedWorld(tb testing.TB, n int) *world {
 	tb.Helper()
-	w := warm(tb, steady, 20*time.Second)
+	w := runWorldUntil(tb, steadyScenario, 20*time.Second)
 	w.cluster.records = append(make([]record, 0, len(w.cluster.records)+n), w.cluster.records...)
 	w.cluster.batches = append(make([]batchState, 0, len(w.cluster.batches)+n), w.cluster.batches...)
 	return w
 }
 
-// A hold is the hold model on the bare engine.
-type hold struct {
+// A holdModel is the classic event queue benchmark on the bare engine: each event schedules one new
+// event.
+type holdModel struct {
 	engine sim.Engine
 	gaps   rng.Stream
 }
 
-// newHold has as many pending events as a steady world.
-func newHold(tb testing.TB) *hold {
+// newHoldModel returns a hold model with as many pending events as a steady-state world.
+func newHoldModel(tb testing.TB) *holdModel {
 	tb.Helper()
-	h := &hold{gaps: rng.New(1, "bench", "gaps")}
-	for range warm(tb, steady, time.Second).engine.Len() {
+	h := &holdModel{gaps: rng.New(1, "bench", "gaps")}
+	for range runWorldUntil(tb, steadyScenario, time.Second).engine.Len() {
 		h.engine.After(h.gaps.ExpDuration(time.Millisecond), 1, 0, 0)
 	}
 	return h
 }
 
-func (h *hold) step() {
+func (h *holdModel) step() {
 	e, _ := h.engine.Next()
 	h.engine.Schedule(e.At.Add(h.gaps.ExpDuration(time.Millisecond)), 1, e.Entity, 0)
 }
 
-// TestNoAllocationInSteadyState: an event of a healthy cluster allocates nothing.
-// Records, batches and logs are kept for the ledger, so their slices grow with
-// what is produced; they are given room first.
+// TestNoAllocationInSteadyState checks that events in a healthy cluster do not allocate. Records,
+// batches and logs grow with the load because the ledger needs them, so the test preallocates them.
 func TestNoAllocationInSteadyState(t *testing.T) {
-	w := warm(t, steady, 30*time.Second)
+	w := runWorldUntil(t, steadyScenario, 30*time.Second)
 	const events = 200_000
 	w.cluster.records = append(make([]record, 0, len(w.cluster.records)+events), w.cluster.records...)
 	w.cluster.batches = append(make([]batchState, 0, len(w.cluster.batches)+events), w.cluster.batches...)
 	for i := range w.cluster.replicas {
 		l := &w.cluster.replicas[i].log
-		l.entries = append(make([]entry, 0, len(l.entries)+events), l.entries...)
+		l.entries = append(make([]logEntry, 0, len(l.entries)+events), l.entries...)
 	}
 	perRun := testing.AllocsPerRun(1, func() {
 		for range events / 2 {
 			w.step()
 		}
 	})
-	// The few that remain come by the second or less often: group records,
-	// commits and heartbeats that carry their own values.
+	// The few remaining allocations happen once per second or less, for group records, commits and
+	// heartbeats.
 	if perEvent := perRun / (events / 2); perEvent > 0.005 {
 		t.Errorf("%.4f allocations an event in steady state", perEvent)
 	}

@@ -8,96 +8,97 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// onAlterSend sends what has gathered of a broker's ISR proposals.
-func (s *servers) onAlterSend(now sim.Time, b nodeID) {
+// sendAlterPartition sends a broker's queued ISR proposals to the controller in one request.
+func (s *servers) sendAlterPartition(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	q := &br.alters
-	q.planned = false
+	q := &br.alterQueue
+	q.sendScheduled = false
 	if q.inFlight || len(q.proposals) == 0 {
 		return
 	}
-	if s.addressed(b, alterChannel) < 0 {
-		s.planAlter(now.Add(alterRetry), b)
+	if s.controllerFor(b, alterPartitionChannel) < 0 {
+		s.scheduleAlterPartition(now.Add(alterPartitionBackoff), b)
 		return
 	}
-	id := s.newControl(b, controlAlter)
+	id := s.newControlRequest(b, controlAlterPartition)
 	m := &s.net.messages[id]
 	m.stream = int32(b)
 	for _, r := range q.proposals {
 		rep := &s.cluster.replicas[r]
-		rep.alter = false
-		if rep.role != roleLeader || !rep.leader.ISR.InFlight {
+		rep.alterQueued = false
+		if rep.role != roleLeader || !rep.leaderState.ISR.InFlight {
 			continue
 		}
-		p := part{
-			partition: rep.partition, replica: r, lastEpoch: rep.epoch,
-			from: kafka.Offset(rep.leader.ISR.Pending), to: kafka.Offset(rep.leader.ISR.PartitionEpoch), low: int32(len(m.entries)),
-			// The answer takes the place of from and to.
-			hw: kafka.Offset(rep.leader.ISR.Pending), position: int64(rep.leader.ISR.PartitionEpoch),
+		p := partitionData{
+			partition: rep.partition, replica: r, lastEpoch: rep.leaderEpoch,
+			from: kafka.Offset(rep.leaderState.ISR.Pending), to: kafka.Offset(rep.leaderState.ISR.PartitionEpoch), firstEntry: int32(len(m.entries)),
+			// The response overwrites from and to, so the proposal is also kept in hw and position.
+			hw: kafka.Offset(rep.leaderState.ISR.Pending), position: int64(rep.leaderState.ISR.PartitionEpoch),
 		}
-		for i := range rep.leader.Followers {
-			epoch := rep.leader.Followers[i].ProposedEpoch
+		for i := range rep.leaderState.Followers {
+			epoch := rep.leaderState.Followers[i].ProposedEpoch
 			if kafka.ReplicaIndex(i) == rep.index {
 				epoch = br.epoch
 			}
-			m.entries = append(m.entries, entry{base: kafka.Offset(max(epoch, kafka.NoBrokerEpoch))})
+			m.entries = append(m.entries, logEntry{baseOffset: kafka.Offset(max(epoch, kafka.NoBrokerEpoch))})
 		}
-		p.high = int32(len(m.entries))
+		p.endEntry = int32(len(m.entries))
 		m.parts = append(m.parts, p)
 	}
 	q.proposals = q.proposals[:0]
 	if len(m.parts) == 0 {
-		s.net.free(id)
+		s.net.freeMessage(id)
 		return
 	}
 	q.inFlight = true
-	q.number++
-	m.number = q.number
-	s.engine.Schedule(now.Add(controllerSocketTimeout), evControlTimeout, b, -q.number)
+	q.requestNumber++
+	m.requestNumber = q.requestNumber
+	s.engine.Schedule(now.Add(controllerSocketTimeout), evControllerTimeout, b, -q.requestNumber)
 	s.net.send(id, now)
 }
 
-// alterRetry is the wait after a top-level error (AlterPartitionManager, 50 ms).
-const alterRetry = 50 * time.Millisecond
+// alterPartitionBackoff is the delay before a retry after a top-level error (AlterPartitionManager,
+// 50 ms).
+const alterPartitionBackoff = 50 * time.Millisecond
 
-// alterAgain gives up the AlterPartition request under way and asks again, for what is
-// pending still, a little later.
-func (s *servers) alterAgain(now sim.Time, b nodeID) {
-	s.net.brokers[b].alters.inFlight = false
-	s.planAlter(now.Add(alterRetry), b)
-	for _, r := range s.cluster.hosts[b] {
-		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && rep.leader.ISR.InFlight {
-			s.submitAlter(now, r)
+// retryAlterPartition abandons the AlterPartition request in flight and resubmits all pending
+// proposals after a backoff.
+func (s *servers) retryAlterPartition(now sim.Time, b nodeID) {
+	s.net.brokers[b].alterQueue.inFlight = false
+	s.scheduleAlterPartition(now.Add(alterPartitionBackoff), b)
+	for _, r := range s.cluster.brokerReplicas[b] {
+		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && rep.leaderState.ISR.InFlight {
+			s.queueAlterPartition(now, r)
 		}
 	}
 }
 
-// alterAnswered ends an AlterPartition request.
-func (s *servers) alterAnswered(now sim.Time, b nodeID, m *message) {
+// onAlterPartitionResponse handles the controller's response to an AlterPartition request.
+func (s *servers) onAlterPartitionResponse(now sim.Time, b nodeID, m *message) {
 	br := &s.net.brokers[b]
-	if q := &br.alters; !q.inFlight || m.number != q.number {
+	if q := &br.alterQueue; !q.inFlight || m.requestNumber != q.requestNumber {
 		return
 	}
-	br.broken[alterChannel] = false
-	if m.code == controlNotController {
-		s.lookUp(b, alterChannel)
+	br.channelFailed[alterPartitionChannel] = false
+	if m.errorCode == controlNotController {
+		s.refreshController(b, alterPartitionChannel)
 	}
-	if m.code == controlNotController || controller.AlterError(m.parts[0].code) == controller.AlterStaleBrokerEpoch {
-		s.alterAgain(now, b)
+	if m.errorCode == controlNotController || controller.AlterError(m.parts[0].errorCode) == controller.AlterStaleBrokerEpoch {
+		s.retryAlterPartition(now, b)
 		return
 	}
-	br.alters.inFlight = false
+	br.alterQueue.inFlight = false
 	for i := range m.parts {
-		s.onAlterReply(now, m.parts[i].replica, &m.parts[i])
+		s.onISRProposalResult(now, m.parts[i].replica, &m.parts[i])
 	}
-	if len(br.alters.proposals) > 0 {
-		s.planAlter(now.Add(alterHandOver), b)
+	if len(br.alterQueue.proposals) > 0 {
+		s.scheduleAlterPartition(now.Add(alterPartitionHandoffDelay), b)
 	}
 }
 
-// controlLost frees a request to a controller that will not answer it and lets
-// its broker try again.
-func (s *servers) controlLost(id msgID) {
+// onControllerRequestLost frees a controller request that will never be answered and makes its
+// broker retry.
+func (s *servers) onControllerRequestLost(id msgID) {
 	m := &s.net.messages[id]
 	now := s.engine.Now()
 	b := m.from
@@ -105,22 +106,22 @@ func (s *servers) controlLost(id msgID) {
 		b = m.to
 	}
 	br := &s.net.brokers[b]
-	inc := m.fromInc
+	inc := m.fromIncarnation
 	if m.kind == msgControlReply {
-		inc = m.toInc
+		inc = m.toIncarnation
 	}
-	if s.net.processes[b].up && s.net.processes[b].inc == inc {
-		switch m.sub {
-		case controlAlter:
-			if q := &br.alters; q.inFlight && m.number == q.number {
-				s.lookUp(b, alterChannel)
-				s.alterAgain(now, b)
+	if s.net.processes[b].up && s.net.processes[b].incarnation == inc {
+		switch m.subtype {
+		case controlAlterPartition:
+			if q := &br.alterQueue; q.inFlight && m.requestNumber == q.requestNumber {
+				s.refreshController(b, alterPartitionChannel)
+				s.retryAlterPartition(now, b)
 			}
 		case controlRegister, controlHeartbeat:
-			if br.beatWait && m.number == int64(br.beat) {
-				s.beatFailed(now, b)
+			if br.heartbeatInFlight && m.requestNumber == int64(br.heartbeatNumber) {
+				s.onHeartbeatFailed(now, b)
 			}
 		}
 	}
-	s.net.free(id)
+	s.net.freeMessage(id)
 }

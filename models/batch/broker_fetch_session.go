@@ -16,7 +16,8 @@ import (
 // request that opens a session, so that rotation is not simulated.
 type sessionOrder[T any] struct{ waiting, served []T }
 
-// add takes the session's next partition, and whether the response has records of it.
+// add appends the session's next partition. served reports whether the response contains records
+// for it.
 func (o *sessionOrder[T]) add(partition T, served bool) {
 	if served {
 		o.served = append(o.served, partition)
@@ -37,7 +38,7 @@ type sessionRanks []int32
 
 // sort puts the partitions of a consumer's fetch into session order. Partitions that are new to the
 // session go to the end. total is the number of partitions in the cluster.
-func (r *sessionRanks) sort(parts []part, order []kafka.PartitionID, total int) {
+func (r *sessionRanks) sort(parts []partitionData, order []kafka.PartitionID, total int) {
 	if len(order) == 0 {
 		return
 	}
@@ -46,9 +47,9 @@ func (r *sessionRanks) sort(parts []part, order []kafka.PartitionID, total int) 
 	}
 	rank := *r
 	for k, p := range order {
-		rank[p] = int32(k - len(order)) // negative, so ahead of the new ones
+		rank[p] = int32(k - len(order)) // negative, so that new partitions (rank 0) sort last
 	}
-	slices.SortStableFunc(parts, func(a, b part) int { return cmp.Compare(rank[a.partition], rank[b.partition]) })
+	slices.SortStableFunc(parts, func(a, b partitionData) int { return cmp.Compare(rank[a.partition], rank[b.partition]) })
 	for _, p := range order {
 		rank[p] = 0
 	}

@@ -8,157 +8,158 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// fetcherOf is the fetcher by which a follower's broker reads a partition of a
-// leader's broker (AbstractFetcherManager.getFetcherId).
+// fetcherOf returns the fetcher thread with which a follower broker replicates partition p from a
+// leader broker (AbstractFetcherManager.getFetcherId).
 func (s *servers) fetcherOf(follower, leader nodeID, p kafka.PartitionID) fetcherID {
-	return s.fetcherBetween(follower, leader, s.cluster.fetcherID[p])
+	return s.fetcherBetween(follower, leader, s.cluster.fetcherNumbers[p])
 }
 
-// fetcherBetween is the one with a number, of those that a follower has for a leader's broker.
+// fetcherBetween returns the fetcher thread with the given number among those that a follower
+// broker runs for a leader broker.
 func (s *servers) fetcherBetween(follower, leader nodeID, number int32) fetcherID {
-	return fetcherID((int(follower)*s.plan.brokers+int(leader))*s.plan.cluster.Config.ReplicaFetchers + int(number))
+	return fetcherID((int(follower)*s.topology.brokerCount+int(leader))*s.topology.cluster.Config.ReplicaFetchers + int(number))
 }
 
-// onFetcherSocket gives up a request that has been silent for as long as the fetcher
-// is patient; one timer a fetcher follows its latest request.
-func (s *servers) onFetcherSocket(now sim.Time, f fetcherID) {
+// onFetcherSocketTimeout fails a fetch request that has had no response within its timeout. Each
+// fetcher has a single timer, which is rescheduled for its latest request.
+func (s *servers) onFetcherSocketTimeout(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
-	thread.socketTimer = false
+	thread.socketTimerSet = false
 	if !thread.inFlight {
 		return
 	}
-	if thread.established {
-		thread.patience = s.plan.cluster.Config.ReplicaSocketTimeout
+	if thread.sessionEstablished {
+		thread.requestTimeout = s.topology.cluster.Config.ReplicaSocketTimeout
 	}
-	if due := thread.sentAt.Add(thread.patience); due > now {
-		thread.socketTimer = true
-		s.engine.Schedule(due, evFetcherSocket, sim.Entity(f), 0)
+	if due := thread.sentAt.Add(thread.requestTimeout); due > now {
+		thread.socketTimerSet = true
+		s.engine.Schedule(due, evFetcherSocketTimeout, sim.Entity(f), 0)
 		return
 	}
-	s.failFetcher(now, f, s.plan.cluster.Config.ReplicaFetchBackoff)
+	s.failFetcher(now, f, s.topology.cluster.Config.ReplicaFetchBackoff)
 }
 
-// patienceOf is how long a fetcher waits for an answer: replica.socket.timeout.ms, or
-// the time to set up a connection where it has none and its packets get lost
-// (NetworkClient.handleTimedOutConnections: "Disconnecting from node 1 due to socket
+// fetchRequestTimeout returns how long a fetcher waits for a response. That is
+// replica.socket.timeout.ms, or the connection setup timeout if it is not connected and the leader
+// is unreachable (NetworkClient.handleTimedOutConnections: "Disconnecting from node 1 due to socket
 // connection setup timeout. The timeout value is 10156 ms.").
-func (s *servers) patienceOf(thread *fetcher) time.Duration {
-	patience := s.plan.cluster.Config.ReplicaSocketTimeout
-	if !thread.established && !s.net.reachable(thread.follower, thread.leader) {
-		patience = min(patience, s.net.netStreams[thread.follower].UniformDuration(connectSetup*8/10, connectSetup*12/10))
+func (s *servers) fetchRequestTimeout(thread *fetcher) time.Duration {
+	timeout := s.topology.cluster.Config.ReplicaSocketTimeout
+	if !thread.sessionEstablished && !s.net.canReach(thread.follower, thread.leader) {
+		timeout = min(timeout, s.net.netStreams[thread.follower].UniformDuration(connectionSetupTimeout*8/10, connectionSetupTimeout*12/10))
 	}
-	return patience
+	return timeout
 }
 
-// delayReplica keeps a replica out of requests for replica.fetch.backoff.ms
+// backOffReplica leaves a replica out of fetch requests for replica.fetch.backoff.ms
 // (AbstractFetcherThread.delayPartitions).
-func (s *servers) delayReplica(now sim.Time, r replicaID) {
+func (s *servers) backOffReplica(now sim.Time, r replicaID) {
 	rep := &s.cluster.replicas[r]
-	rep.delayed, rep.backed = true, true
-	rep.delays++
-	s.net.fetchers[rep.fetcher].held++
-	s.askFor(r)
-	s.engine.Schedule(now.Add(s.plan.cluster.Config.ReplicaFetchBackoff), evReplicaRetry, sim.Entity(r), int64(rep.delays))
+	rep.inBackoff, rep.recentlyBackedOff = true, true
+	rep.backoffGeneration++
+	s.net.fetchers[rep.fetcher].backoffCount++
+	s.includeInNextFetch(r)
+	s.engine.Schedule(now.Add(s.topology.cluster.Config.ReplicaFetchBackoff), evReplicaRetry, sim.Entity(r), int64(rep.backoffGeneration))
 }
 
-// held says whether a follower backs off: it is in no request meanwhile.
-func (rep *replica) held() bool { return rep.delayed || rep.failed }
+// isBackingOff reports whether a follower is left out of fetch requests after an error.
+func (rep *replica) isBackingOff() bool { return rep.inBackoff || rep.inFetcherBackoff }
 
-// releaseFailed ends the back-off after a failed request, if its time is over.
-func (s *servers) releaseFailed(now sim.Time, thread *fetcher) {
+// endFetcherBackoff ends the backoff that follows a failed request, if it has expired.
+func (s *servers) endFetcherBackoff(now sim.Time, thread *fetcher) {
 	if thread.retryAt == 0 || thread.retryAt > now {
 		return
 	}
 	thread.retryAt = 0
 	for _, r := range thread.replicas {
-		if rep := &s.cluster.replicas[r]; rep.failed {
-			rep.failed = false
-			thread.held--
+		if rep := &s.cluster.replicas[r]; rep.inFetcherBackoff {
+			rep.inFetcherBackoff = false
+			thread.backoffCount--
 		}
 	}
 }
 
-// onReplicaRetry ends a replica's back-off.
-func (s *servers) onReplicaRetry(now sim.Time, r replicaID, delays int64) {
+// onReplicaRetry ends a replica's fetch backoff, unless the timer is stale.
+func (s *servers) onReplicaRetry(now sim.Time, r replicaID, generation int64) {
 	rep := &s.cluster.replicas[r]
-	if int64(rep.delays) != delays || !rep.delayed {
+	if int64(rep.backoffGeneration) != generation || !rep.inBackoff {
 		return
 	}
-	rep.delayed = false
-	s.net.fetchers[rep.fetcher].held--
-	s.tryFetch(now, rep.fetcher)
+	rep.inBackoff = false
+	s.net.fetchers[rep.fetcher].backoffCount--
+	s.maybeSendReplicaFetch(now, rep.fetcher)
 }
 
-// addToFetcher makes a follower replica fetch from a leader's broker.
+// addToFetcher makes follower replica r start fetching from the broker source.
 func (s *servers) addToFetcher(now sim.Time, r replicaID, source nodeID) {
 	rep := &s.cluster.replicas[r]
 	s.removeFromFetcher(now, r)
-	rep.source = source
+	rep.sourceBroker = source
 	rep.fetcher = s.fetcherOf(rep.broker, source, rep.partition)
 	f := &s.net.fetchers[rep.fetcher]
-	rep.slot = int32(len(f.replicas))
+	rep.fetcherSlot = int32(len(f.replicas))
 	f.replicas = append(f.replicas, r)
-	f.outOfISR++ // until a look at it says otherwise
-	s.askFor(r)
-	// When all that changes at this instant is done: partitions come and go together
-	// (ReplicaManager.applyLocalFollowersDelta).
-	s.engine.Schedule(now, evFetcher, sim.Entity(rep.fetcher), 0)
+	f.outOfISRCount++ // assumed until the leader next checks the ISR
+	s.includeInNextFetch(r)
+	// Fetch only after all changes of this instant, because partitions are added and removed
+	// together (ReplicaManager.applyLocalFollowersDelta).
+	s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0)
 }
 
-// breakOff ends a fetcher's session: what is under way of it counts no more.
-func (s *servers) breakOff(thread *fetcher) {
-	thread.session++
+// closeFetchSession ends a fetcher's session. Any request or response still in flight is ignored.
+func (s *servers) closeFetchSession(thread *fetcher) {
+	thread.requestNumber++
 	thread.inFlight = false
-	thread.established = false
-	if thread.parked != noMessage {
-		s.net.free(thread.parked)
-		thread.parked = noMessage
+	thread.sessionEstablished = false
+	if thread.delayedFetch != noMessage {
+		s.net.freeMessage(thread.delayedFetch)
+		thread.delayedFetch = noMessage
 	}
-	for _, r := range thread.news {
-		s.cluster.replicas[r].news = false
+	for _, r := range thread.updatedReplicas {
+		s.cluster.replicas[r].hasUpdate = false
 	}
-	thread.news = thread.news[:0]
-	thread.asks = thread.asks[:0]
+	thread.updatedReplicas = thread.updatedReplicas[:0]
+	thread.replicasToRequest = thread.replicasToRequest[:0]
 }
 
-// removeFromFetcher stops a replica's fetching.
+// removeFromFetcher stops replica r from fetching.
 func (s *servers) removeFromFetcher(now sim.Time, r replicaID) {
 	rep := &s.cluster.replicas[r]
 	if rep.fetcher < 0 {
 		return
 	}
 	f := &s.net.fetchers[rep.fetcher]
-	f.replicas = slices.Delete(f.replicas, int(rep.slot), int(rep.slot)+1)
-	for _, other := range f.replicas[rep.slot:] {
-		s.cluster.replicas[other].slot--
+	f.replicas = slices.Delete(f.replicas, int(rep.fetcherSlot), int(rep.fetcherSlot)+1)
+	for _, other := range f.replicas[rep.fetcherSlot:] {
+		s.cluster.replicas[other].fetcherSlot--
 	}
-	if rep.held() {
-		f.held--
+	if rep.isBackingOff() {
+		f.backoffCount--
 	}
 	if len(f.replicas) == 0 {
-		s.engine.Schedule(now, evFetcher, sim.Entity(rep.fetcher), 0) // its end, unless it gets another at this instant
+		s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0) // shuts the thread down unless it gets another replica first
 	}
-	if rep.news {
-		f.news = slices.DeleteFunc(f.news, func(id replicaID) bool { return id == r })
+	if rep.hasUpdate {
+		f.updatedReplicas = slices.DeleteFunc(f.updatedReplicas, func(id replicaID) bool { return id == r })
 	}
-	rep.fetcher, rep.source = -1, -1
-	rep.news, rep.ask, rep.delayed, rep.failed, rep.backed, rep.named = false, false, false, false, false, false
-	rep.level, rep.abstains = false, false
-	rep.delays++
+	rep.fetcher, rep.sourceBroker = -1, -1
+	rep.hasUpdate, rep.inNextFetch, rep.inBackoff, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, false, false, false, false, false
+	rep.caughtUp, rep.skippedByThrottle = false, false
+	rep.backoffGeneration++
 }
 
-// failFetcher is the end of a fetcher's connection or of its patience: every
-// partition that it has now backs off; those that come later do not
+// failFetcher handles a fetcher's disconnect or request timeout. All of its current partitions back
+// off for wait, but partitions that are added later do not
 // (AbstractFetcherThread.handlePartitionsWithErrors, delayPartitions).
 func (s *servers) failFetcher(now sim.Time, f fetcherID, wait time.Duration) {
 	thread := &s.net.fetchers[f]
-	s.breakOff(thread)
+	s.closeFetchSession(thread)
 	for _, r := range thread.replicas {
 		rep := &s.cluster.replicas[r]
-		rep.ask, rep.failed, rep.backed, rep.named = false, !rep.delayed, true, false
-		s.askFor(r)
+		rep.inNextFetch, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, !rep.inBackoff, true, false
+		s.includeInNextFetch(r)
 	}
-	thread.held = len(thread.replicas)
+	thread.backoffCount = len(thread.replicas)
 	thread.retryAt = now.Add(wait)
-	s.engine.Schedule(thread.retryAt, evFetcher, sim.Entity(f), 0)
+	s.engine.Schedule(thread.retryAt, evReplicaFetch, sim.Entity(f), 0)
 }

@@ -5,55 +5,54 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 )
 
-// lastSequence is the sequence of a batch's last record; sequences wrap from
+// lastSequence returns the sequence number of a batch's last record. Sequence numbers wrap from
 // 2³¹−1 to 0 (DefaultRecordBatch.incrementSequence).
 func lastSequence(first, count int32) int32 {
 	return int32((int64(first) + int64(count) - 1) & 0x7fffffff)
 }
 
-// admit runs the idempotence check of a batch and reports whether it is to be
-// appended; if not, the part's code says what to answer, with the offset of a
-// duplicate.
-func (rep *replica) admit(p *part, count int32) bool {
-	known := rep.producers.Of(p.pid)
-	verdict, offset := known.Check(p.pepoch, p.sequence, lastSequence(p.sequence, count))
+// checkSequence runs the idempotence check on a batch and reports whether it should be appended. If
+// not, it sets the response code in p, and the original offset if the batch is a duplicate.
+func (rep *replica) checkSequence(p *partitionData, count int32) bool {
+	state := rep.producers.GetOrCreate(p.pid)
+	verdict, offset := state.Check(p.producerEpoch, p.sequence, lastSequence(p.sequence, count))
 	switch verdict {
 	case replication.DedupAppend:
-		known.Append(p.pepoch, p.sequence, lastSequence(p.sequence, count), rep.log.end)
+		state.Append(p.producerEpoch, p.sequence, lastSequence(p.sequence, count), rep.log.end)
 		return true
 	case replication.DedupDuplicate:
-		p.code, p.from = uint8(producer.ProduceOK), offset
+		p.errorCode, p.from = uint8(producer.ProduceOK), offset
 	case replication.DedupOutOfOrder:
-		p.code = uint8(producer.ProduceOutOfOrderSequence)
+		p.errorCode = uint8(producer.ProduceOutOfOrderSequence)
 	case replication.DedupFenced:
-		p.code = uint8(producer.ProduceInvalidProducerEpoch)
+		p.errorCode = uint8(producer.ProduceInvalidProducerEpoch)
 	}
 	return false
 }
 
-// remember rebuilds what a new leader knows of its producers from its log, as a
-// follower's producer state follows its log (ProducerStateManager).
-func (s *servers) remember(rep *replica) {
-	rep.producers.Forget()
-	s.recallTransactions(rep)
+// rebuildProducerState rebuilds a new leader's producer state from its log. In Kafka, followers
+// maintain this state as they append (ProducerStateManager).
+func (s *servers) rebuildProducerState(rep *replica) {
+	rep.producers.Clear()
+	s.rebuildOpenTransactions(rep)
 	for _, e := range rep.log.entries {
-		if b := &s.cluster.batches[e.batch]; b.fate != fateCommit && b.pid >= 0 {
-			rep.producers.Of(b.pid).Append(b.epoch, b.sequence, lastSequence(b.sequence, b.count), e.base)
+		if b := &s.cluster.batches[e.batch]; b.outcome != batchGroupRecord && b.pid >= 0 {
+			rep.producers.GetOrCreate(b.pid).Append(b.producerEpoch, b.sequence, lastSequence(b.sequence, b.recordCount), e.baseOffset)
 		}
 	}
 }
 
-// recallTransactions finds in a new leader's log where open transactions begin.
-func (s *servers) recallTransactions(rep *replica) {
+// rebuildOpenTransactions finds the first offset of each open transaction in a new leader's log.
+func (s *servers) rebuildOpenTransactions(rep *replica) {
 	t := &s.cluster.transactions
-	if len(t.of) == 0 || rep.epoch < t.leaders[rep.partition] {
+	if len(t.byProducer) == 0 || rep.leaderEpoch < t.leaderEpochs[rep.partition] {
 		return
 	}
-	t.leaders[rep.partition] = rep.epoch
-	t.starts[rep.partition] = t.starts[rep.partition][:0]
+	t.leaderEpochs[rep.partition] = rep.leaderEpoch
+	t.openStarts[rep.partition] = t.openStarts[rep.partition][:0]
 	for _, e := range rep.log.entries {
-		if b := &s.cluster.batches[e.batch]; t.has(b) {
-			t.join(b.producer, rep.partition, e.base)
+		if b := &s.cluster.batches[e.batch]; t.containsBatch(b) {
+			t.addPartition(b.producer, rep.partition, e.baseOffset)
 		}
 	}
 }

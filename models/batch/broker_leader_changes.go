@@ -7,52 +7,54 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// stepShare is what a partition costs a broker whose metadata has changed because another
-// broker, or it itself, is leaving, as a share of a start: it takes these changes one after
-// the other, each with a line in its log, in code that its process has hardly ever run
-// (ReplicaManager.applyLocalLeadersDelta, applyLocalFollowersDelta). Three brokers of 4.3.1
-// that were stopped beside idle ones needed 45, 21 and 21 ms for 65 partitions where a start
-// took 1.7 s, and two beside hardly anything 0.45 and 0.56 s for 1,553.
-const stepShare = 1.0 / 5000
+// leaderChangeCostFraction is the CPU time to apply one partition's leadership change when a broker
+// leaves the cluster, as a fraction of the startup time. A broker applies the changes one by one,
+// logs a line for each, and runs code that is not yet JIT-compiled
+// (ReplicaManager.applyLocalLeadersDelta, applyLocalFollowersDelta).
+//
+// Three Kafka 4.3.1 brokers stopped in an idle cluster took 45, 21 and 21 ms for 65 partitions,
+// with a startup time of 1.7 s. Two in a nearly idle cluster took 0.45 and 0.56 s for 1,553
+// partitions.
+const leaderChangeCostFraction = 1.0 / 5000
 
-// A walk is a broker applying the leadership changes of a departure, another one's or its own,
-// one partition at a time. First come those that it leads from now on, whose fetching it has ended before;
-// then those that it follows, and only when it is through does it begin to fetch them. Each
-// list has places in the metadata log.
-type walk struct {
-	flush    int     // the last one whose unused partitions are in it
-	going    bool    // it is under way
-	leads    []int32 // partitions that it is to lead
-	resigns  []int32 // that it led, and still leads until it gets there
-	follows  []int32 // that it followed before
-	followed int     // how many of these it has yet to get to
-	// Partitions that no group uses are not simulated, but gone through.
-	idleLeads, idleFollows int
-	moved                  []replicaID // replicas that lead no longer, whose readers hear of it at the end
+// A leaderChangeQueue holds the leadership changes that a broker applies one partition at a time
+// when it or another broker leaves. Partitions that it now leads come first, and it stops fetching
+// them beforehand. Partitions that it now follows come next, and it starts fetching those only when
+// the queue is empty. The lists hold indexes into the metadata log.
+type leaderChangeQueue struct {
+	lastMetadataBatch int     // latest metadata batch for which unused partitions were queued
+	inProgress        bool    // the broker is working through the queue
+	toLead            []int32 // partitions that the broker will lead
+	toResign          []int32 // partitions that it keeps leading until their change is applied
+	toFollow          []int32 // partitions that it already followed
+	followsRemaining  int     // entries of toFollow that have not been processed yet
+	// Offsets partitions that no group uses are not simulated, but each still takes a step.
+	unusedToLead, unusedToFollow int
+	resigned                     []replicaID // former leaders whose delayed fetches fail when the queue is empty
 }
 
-// Step is a broker's metadata thread taking the change of one partition; it returns when
-// that is done.
-func (m *machines) Step(b int, at sim.Time) sim.Time {
-	work := time.Duration(stepShare * float64(m.host.Hardware(b).CleanLoad.Median))
+// RunLeaderChange runs the metadata thread's work for one partition's leadership change and returns
+// its completion time.
+func (m *machines) RunLeaderChange(b int, at sim.Time) sim.Time {
+	work := time.Duration(leaderChangeCostFraction * float64(m.host.Hardware(b).CleanLoad.Median))
 	_, end := m.host.ServeBackground(at, b, work)
-	m.did(b, end, work)
+	m.chargeCPU(b, end, work)
 	return end
 }
 
-// walkLater puts a change of a partition into a broker's walk.
-func (s *servers) walkLater(now sim.Time, b nodeID, change int32, number int) {
-	walk := &s.net.brokers[b].walk
-	if walk.flush != number {
-		walk.flush = number
-		idle := s.idleLogs()
-		leads := idle / max(1, s.plan.brokers-1)
-		if s.net.brokers[b].shutdown {
+// enqueueLeaderChange adds a partition change from the metadata log to a broker's queue.
+func (s *servers) enqueueLeaderChange(now sim.Time, b nodeID, change int32, batchIndex int) {
+	queue := &s.net.brokers[b].leaderChanges
+	if queue.lastMetadataBatch != batchIndex {
+		queue.lastMetadataBatch = batchIndex
+		unused := s.unusedOffsetsLogs()
+		leads := unused / max(1, s.topology.brokerCount-1)
+		if s.net.brokers[b].wantsShutdown {
 			leads = 0
 		}
-		walk.idleLeads, walk.idleFollows = walk.idleLeads+leads, walk.idleFollows+idle-leads
+		queue.unusedToLead, queue.unusedToFollow = queue.unusedToLead+leads, queue.unusedToFollow+unused-leads
 	}
-	c := &s.cluster.control.log[change]
+	c := &s.cluster.controlPlane.log[change]
 	r := s.cluster.replicaOn(c.Partition, int(b))
 	rep := &s.cluster.replicas[r]
 	switch {
@@ -60,71 +62,73 @@ func (s *servers) walkLater(now sim.Time, b nodeID, change int32, number int) {
 		if rep.role != roleLeader {
 			s.removeFromFetcher(now, r)
 		}
-		walk.leads = append(walk.leads, change)
+		queue.toLead = append(queue.toLead, change)
 	case rep.role == roleLeader:
-		walk.resigns = append(walk.resigns, change)
+		queue.toResign = append(queue.toResign, change)
 	default:
-		walk.follows = append(walk.follows, change)
-		walk.followed++
+		queue.toFollow = append(queue.toFollow, change)
+		queue.followsRemaining++
 	}
-	if !walk.going {
-		s.nextStep(now, b)
+	if !queue.inProgress {
+		s.scheduleNextLeaderChange(now, b)
 	}
 }
 
-// nextStep goes on with a broker's walk, or ends it.
-func (s *servers) nextStep(now sim.Time, b nodeID) {
-	walk := &s.net.brokers[b].walk
-	walk.going = len(walk.leads)+len(walk.resigns)+walk.followed > 0
-	if walk.going {
-		s.engine.Schedule(now, evWork, b, int64(s.net.newMessage(msgStep, b, b)))
+// scheduleNextLeaderChange schedules the next step of a broker's leader change queue. If no steps
+// remain, it applies the follower changes and completes the affected fetches.
+func (s *servers) scheduleNextLeaderChange(now sim.Time, b nodeID) {
+	queue := &s.net.brokers[b].leaderChanges
+	queue.inProgress = len(queue.toLead)+len(queue.toResign)+queue.followsRemaining > 0
+	if queue.inProgress {
+		s.engine.Schedule(now, evIOThread, b, int64(s.net.newMessage(msgLeaderChange, b, b)))
 		return
 	}
-	for _, change := range walk.follows {
-		s.takeChange(now, b, change)
+	for _, change := range queue.toFollow {
+		s.applyPartitionChange(now, b, change)
 	}
-	s.resigned = append(s.resigned, walk.moved...)
-	walk.follows, walk.moved = walk.follows[:0], walk.moved[:0]
-	s.failConsumers(now)
-	s.wakeFetchers(now)
+	s.resignedLeaders = append(s.resignedLeaders, queue.resigned...)
+	queue.toFollow, queue.resigned = queue.toFollow[:0], queue.resigned[:0]
+	s.failConsumerFetches(now)
+	s.completeReplicaFetches(now)
 }
 
-// onStep ends a step. Kafka goes through hash maps, so that any partition may be next.
-func (s *servers) onStep(now sim.Time, id msgID) {
+// onLeaderChangeStep completes one step of a broker's leader change queue. The partition is chosen
+// at random, because Kafka iterates over hash maps.
+func (s *servers) onLeaderChangeStep(now sim.Time, id msgID) {
 	b := s.net.messages[id].to
-	s.net.free(id)
-	walk, draws := &s.net.brokers[b].walk, &s.net.machines.life[b]
-	if n := len(walk.leads) + walk.idleLeads; n > 0 {
-		if i := draws.IntN(n); i < len(walk.leads) {
-			s.takeStep(now, b, &walk.leads, i)
+	s.net.freeMessage(id)
+	queue, random := &s.net.brokers[b].leaderChanges, &s.net.machines.lifecycleStreams[b]
+	if n := len(queue.toLead) + queue.unusedToLead; n > 0 {
+		if i := random.IntN(n); i < len(queue.toLead) {
+			s.applyQueuedChange(now, b, &queue.toLead, i)
 		} else {
-			walk.idleLeads--
+			queue.unusedToLead--
 		}
 	} else {
-		switch i := draws.IntN(len(walk.resigns) + walk.followed + walk.idleFollows); {
-		case i < len(walk.resigns):
-			s.takeStep(now, b, &walk.resigns, i)
-		case i < len(walk.resigns)+walk.followed:
-			walk.followed--
+		switch i := random.IntN(len(queue.toResign) + queue.followsRemaining + queue.unusedToFollow); {
+		case i < len(queue.toResign):
+			s.applyQueuedChange(now, b, &queue.toResign, i)
+		case i < len(queue.toResign)+queue.followsRemaining:
+			queue.followsRemaining--
 		default:
-			walk.idleFollows--
+			queue.unusedToFollow--
 		}
 	}
-	s.nextStep(now, b)
+	s.scheduleNextLeaderChange(now, b)
 }
 
-// takeStep takes one change out of a list and applies it.
-func (s *servers) takeStep(now sim.Time, b nodeID, list *[]int32, i int) {
+// applyQueuedChange removes the change at index i from list and applies it.
+func (s *servers) applyQueuedChange(now sim.Time, b nodeID, list *[]int32, i int) {
 	change := (*list)[i]
 	*list = slices.Delete(*list, i, i+1)
-	s.takeChange(now, b, change)
-	walk := &s.net.brokers[b].walk
-	walk.moved, s.resigned = append(walk.moved, s.resigned...), s.resigned[:0]
-	s.wakeFetchers(now)
+	s.applyPartitionChange(now, b, change)
+	queue := &s.net.brokers[b].leaderChanges
+	queue.resigned, s.resignedLeaders = append(queue.resigned, s.resignedLeaders...), s.resignedLeaders[:0]
+	s.completeReplicaFetches(now)
 }
 
-// takeChange applies the change of a partition at a place in the metadata log.
-func (s *servers) takeChange(now sim.Time, b nodeID, change int32) {
-	c := &s.cluster.control.log[change]
-	s.applyPartition(now, b, c.Partition, &c.State)
+// applyPartitionChange applies the partition change at an index of the metadata log on broker b.
+func (s *servers) applyPartitionChange(now sim.Time, b nodeID, change int32) {
+	c := &s.cluster.controlPlane.log[change]
+	s.applyPartitionState(now, b, c.Partition, &c.State)
 }

@@ -10,510 +10,513 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// startBroker begins a broker process: it boots, registers, loads its logs and
-// joins (kafka.md A.10; server/.../BrokerLifecycleManager.java).
+// startBroker starts a broker process, which then initializes, registers, loads its logs and joins
+// the cluster (kafka.md A.10; server/.../BrokerLifecycleManager.java).
 func (s *servers) startBroker(now sim.Time, b nodeID) {
-	s.net.start(b)
-	s.tellLife(now, b, eventlog.Started)
+	s.net.startProcess(b)
+	s.recordProcessEvent(now, b, eventlog.Started)
 	br := &s.net.brokers[b]
-	inc := int64(s.net.processes[b].inc)
-	br.life = lifeStarting
+	inc := int64(s.net.processes[b].incarnation)
+	br.state = brokerStarting
 	br.epoch = kafka.NoBrokerEpoch
-	br.proof = br.marker // read once, and sent with every registration (BrokerServer.startup)
-	br.ready, br.settled, br.fenced, br.shutdown = false, false, true, false
-	br.walk = walk{flush: -1, leads: br.walk.leads[:0], resigns: br.walk.resigns[:0], follows: br.walk.follows[:0], moved: br.walk.moved[:0]}
-	br.applied = -1
-	br.applyAt = now
-	br.stuckMeta, br.quit = false, false
-	br.beatWait = false
-	br.controllers, br.broken, br.opens = [channels]nodeID{-1, -1}, [channels]bool{}, 0
-	br.beatAt, br.beatSoon, br.caughtUp = sim.Never, false, false
-	br.beatSince = sim.Never
-	br.alters.proposals, br.alters.inFlight, br.alters.planned = br.alters.proposals[:0], false, false
-	br.timeouts, br.timeoutHead, br.timeoutDue = br.timeouts[:0], 0, sim.Never
-	br.boot, br.booted, br.bootMarks, br.bootFrom = s.boot(b), 0, 0, now
-	s.net.machines.emptyHeap(now, int(b))
+	br.shutdownFileAtStart = br.shutdownFile // read once and sent with every registration (BrokerServer.startup)
+	br.logsLoaded, br.readyToUnfence, br.fenced, br.wantsShutdown = false, false, true, false
+	br.leaderChanges = leaderChangeQueue{lastMetadataBatch: -1, toLead: br.leaderChanges.toLead[:0], toResign: br.leaderChanges.toResign[:0], toFollow: br.leaderChanges.toFollow[:0], resigned: br.leaderChanges.resigned[:0]}
+	br.appliedOffset = -1
+	br.metadataApplyAt = now
+	br.metadataStalled, br.registrationFailed = false, false
+	br.heartbeatInFlight = false
+	br.controllers, br.channelFailed, br.heartbeatReconnectAt = [controllerChannelCount]nodeID{-1, -1}, [controllerChannelCount]bool{}, 0
+	br.nextHeartbeatAt, br.heartbeatQueued, br.metadataCaughtUp = sim.Never, false, false
+	br.heartbeatStartedAt = sim.Never
+	br.alterQueue.proposals, br.alterQueue.inFlight, br.alterQueue.sendScheduled = br.alterQueue.proposals[:0], false, false
+	br.timeouts, br.timeoutHead, br.nextTimeoutAt = br.timeouts[:0], 0, sim.Never
+	br.startup, br.startupProgress, br.milestonesReached, br.startupCheckedAt = s.drawBrokerStartup(b), 0, 0, now
+	s.net.machines.resetHeap(now, int(b))
 	if !s.isVoter(b) {
-		br.bootMarks = 1
+		br.milestonesReached = 1
 	}
-	s.engine.Schedule(now, evBoot, b, inc)
-	s.cluster.noteBroker(now, b)
+	s.engine.Schedule(now, evStartupStep, b, inc)
+	s.cluster.updateBrokerAvailability(now, b)
 }
 
-// alive says whether an event of a broker's process belongs to its present life.
-func (s *servers) alive(b nodeID, inc int64) bool {
-	return s.net.processes[b].up && int64(s.net.processes[b].inc) == inc
+// isCurrentIncarnation reports whether a node is up and running incarnation inc.
+func (s *servers) isCurrentIncarnation(b nodeID, inc int64) bool {
+	return s.net.processes[b].up && int64(s.net.processes[b].incarnation) == inc
 }
 
-// addressed is the controller that a broker's channel sends to, or -1. It is kept until a
-// request to it fails; then it is the one that the broker's raft client names, which is the
-// old one until there is a new one (NodeToControllerRequestThread keeps an address until a
-// disconnect or NOT_CONTROLLER, and so it goes on to ask a lost host that others know to be
-// replaced).
-func (s *servers) addressed(b nodeID, channel int) nodeID {
+// controllerFor returns the controller that a broker's channel sends to, or -1. The channel keeps
+// its controller until a request fails. It then uses the leader known to the broker's raft client,
+// which is the old one until a new one is elected. NodeToControllerRequestThread keeps an address
+// until a disconnect or NOT_CONTROLLER, so it keeps trying a lost host even after a replacement has
+// been elected.
+func (s *servers) controllerFor(b nodeID, channel int) nodeID {
 	c := &s.net.brokers[b].controllers[channel]
 	if *c < 0 {
-		*c = s.cluster.control.active
+		*c = s.cluster.controlPlane.active
 	}
 	return *c
 }
 
-// lookUp makes a channel whose request has failed ask whoever is active by now.
-func (s *servers) lookUp(b nodeID, channel int) {
+// refreshController marks a channel as failed and points it at the active controller, if there is
+// one.
+func (s *servers) refreshController(b nodeID, channel int) {
 	br := &s.net.brokers[b]
 	old := br.controllers[channel]
-	if s.cluster.control.active >= 0 {
-		br.controllers[channel] = s.cluster.control.active
+	if s.cluster.controlPlane.active >= 0 {
+		br.controllers[channel] = s.cluster.controlPlane.active
 	}
-	if !br.broken[channel] || br.controllers[channel] != old {
-		br.broken[channel], br.dialed[channel], br.opens = true, sim.Never, 0
+	if !br.channelFailed[channel] || br.controllers[channel] != old {
+		br.channelFailed[channel], br.reconnectingSince[channel], br.heartbeatReconnectAt = true, sim.Never, 0
 	}
 }
 
-// channelOf is the channel on which a broker sends a control message.
-func channelOf(sub uint8) int {
-	if sub == controlAlter {
-		return alterChannel
+// channelOf returns the channel on which a broker sends a control request of the given subtype.
+func channelOf(subtype uint8) int {
+	if subtype == controlAlterPartition {
+		return alterPartitionChannel
 	}
-	return beatChannel
+	return heartbeatChannel
 }
 
-// newControl makes a request to the controller that the channel addresses.
-func (s *servers) newControl(b nodeID, sub uint8) msgID {
+// newControlRequest creates a request from broker b to the controller that the request's channel
+// points at.
+func (s *servers) newControlRequest(b nodeID, subtype uint8) msgID {
 	br := &s.net.brokers[b]
-	channel := channelOf(sub)
+	channel := channelOf(subtype)
 	id := s.net.newMessage(msgControl, b, br.controllers[channel])
 	m := &s.net.messages[id]
-	if br.broken[channel] {
-		m.dial = connectSetup
-		br.dialed[channel] = min(br.dialed[channel], s.engine.Now())
+	if br.channelFailed[channel] {
+		m.connectTimeout = connectionSetupTimeout
+		br.reconnectingSince[channel] = min(br.reconnectingSince[channel], s.engine.Now())
 	}
-	m.sub = sub
+	m.subtype = subtype
 	m.bytes = 100
-	m.epoch = s.net.brokers[b].epoch
+	m.brokerEpoch = s.net.brokers[b].epoch
 	return id
 }
 
-// onRegister asks for registration, or waits for a controller to ask.
-func (s *servers) onRegister(now sim.Time, b nodeID) {
+// sendRegistration sends a broker's registration request, or retries later if no controller is
+// known.
+func (s *servers) sendRegistration(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	if br.epoch != kafka.NoBrokerEpoch || br.beatWait {
+	if br.epoch != kafka.NoBrokerEpoch || br.heartbeatInFlight {
 		return
 	}
-	if s.addressed(b, beatChannel) < 0 {
-		s.engine.Schedule(now.Add(controllerRetry), evRegister, b, int64(s.net.processes[b].inc))
+	if s.controllerFor(b, heartbeatChannel) < 0 {
+		s.engine.Schedule(now.Add(controllerLookupBackoff), evRegister, b, int64(s.net.processes[b].incarnation))
 		return
 	}
-	s.sendBeat(now, b, s.newControl(b, controlRegister))
+	s.sendOnHeartbeatChannel(now, b, s.newControlRequest(b, controlRegister))
 }
 
-// sendBeat sends a request on the heartbeat channel. It is given up, with all
-// repetitions after failed connections, one heartbeat interval after it was made
+// sendOnHeartbeatChannel sends a registration or heartbeat request. The request, including its
+// retries after connection failures, expires one heartbeat interval after it was created
 // (BrokerServer gives the heartbeat channel that retry timeout;
 // NodeToControllerRequestThread.generateRequests).
-func (s *servers) sendBeat(now sim.Time, b nodeID, id msgID) {
+func (s *servers) sendOnHeartbeatChannel(now sim.Time, b nodeID, id msgID) {
 	br := &s.net.brokers[b]
-	br.beatWait = true
-	br.beat++
-	s.net.messages[id].number = int64(br.beat)
+	br.heartbeatInFlight = true
+	br.heartbeatNumber++
+	s.net.messages[id].requestNumber = int64(br.heartbeatNumber)
 	s.net.messages[id].stream = int32(b)
-	if br.beatSince == sim.Never {
-		br.beatSince = now
+	if br.heartbeatStartedAt == sim.Never {
+		br.heartbeatStartedAt = now
 	}
-	give := br.beatSince.Add(s.plan.cluster.Config.HeartbeatInterval)
-	s.engine.Schedule(max(now, give), evControlTimeout, b, int64(br.beat))
-	if now < br.opens && give <= br.opens {
-		s.net.free(id) // its time is over before it could be sent
+	deadline := br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval)
+	s.engine.Schedule(max(now, deadline), evControllerTimeout, b, int64(br.heartbeatNumber))
+	if now < br.heartbeatReconnectAt && deadline <= br.heartbeatReconnectAt {
+		s.net.freeMessage(id) // the request expires before the channel reconnects
 		return
 	}
-	s.net.send(id, max(now, br.opens))
+	s.net.send(id, max(now, br.heartbeatReconnectAt))
 }
 
-// onHeartbeat sends a heartbeat.
-func (s *servers) onHeartbeat(now sim.Time, b nodeID) {
+// sendHeartbeat sends a broker heartbeat, unless one is in flight or the broker is not registered.
+func (s *servers) sendHeartbeat(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	br.beatAt = sim.Never
-	if br.beatWait || br.epoch == kafka.NoBrokerEpoch {
+	br.nextHeartbeatAt = sim.Never
+	if br.heartbeatInFlight || br.epoch == kafka.NoBrokerEpoch {
 		return
 	}
-	if s.addressed(b, beatChannel) < 0 {
-		s.scheduleBeat(now.Add(controllerRetry), b)
+	if s.controllerFor(b, heartbeatChannel) < 0 {
+		s.scheduleHeartbeat(now.Add(controllerLookupBackoff), b)
 		return
 	}
-	id := s.newControl(b, controlHeartbeat)
+	id := s.newControlRequest(b, controlHeartbeat)
 	m := &s.net.messages[id]
-	m.metadata = br.applied
-	if br.life == lifeStarting && (!br.settled || !br.caughtUp) {
-		m.beat |= wantFence
+	m.metadataOffset = br.appliedOffset
+	if br.state == brokerStarting && (!br.readyToUnfence || !br.metadataCaughtUp) {
+		m.heartbeatFlags |= flagWantFence
 	}
-	if br.shutdown {
-		m.beat |= wantShutdown
+	if br.wantsShutdown {
+		m.heartbeatFlags |= flagWantShutdown
 	}
-	s.sendBeat(now, b, id)
+	s.sendOnHeartbeatChannel(now, b, id)
 }
 
-// onControlTimeout gives up on a silent controller.
-func (s *servers) onControlTimeout(now sim.Time, b nodeID, number int64) {
+// onControllerTimeout fails a controller request that has had no response. A negative number
+// identifies an AlterPartition request.
+func (s *servers) onControllerTimeout(now sim.Time, b nodeID, number int64) {
 	br := &s.net.brokers[b]
 	if number < 0 {
-		if q := &br.alters; q.inFlight && q.number == -number && s.net.processes[b].up {
-			s.lookUp(b, alterChannel)
-			s.alterAgain(now, b)
+		if q := &br.alterQueue; q.inFlight && q.requestNumber == -number && s.net.processes[b].up {
+			s.refreshController(b, alterPartitionChannel)
+			s.retryAlterPartition(now, b)
 		}
 		return
 	}
-	if !br.beatWait || int64(br.beat) != number || !s.net.processes[b].up {
+	if !br.heartbeatInFlight || int64(br.heartbeatNumber) != number || !s.net.processes[b].up {
 		return
 	}
-	s.beatFailed(now, b)
+	s.onHeartbeatFailed(now, b)
 }
 
-// beatFailed tries the heartbeat channel again: after the look for a controller if
-// a connection failed (NodeToControllerRequestThread puts the request back into its
-// queue), and after a heartbeat interval if the request has had its time
+// onHeartbeatFailed schedules a retry on the heartbeat channel. After a connection failure it waits
+// for the next controller lookup (NodeToControllerRequestThread requeues the request). After the
+// request has expired it waits one heartbeat interval
 // (BrokerLifecycleManager.scheduleNextCommunicationAfterFailure).
-func (s *servers) beatFailed(now sim.Time, b nodeID) {
+func (s *servers) onHeartbeatFailed(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	br.beatWait = false
-	s.lookUp(b, beatChannel)
-	wait := controllerRetry
-	if interval := s.plan.cluster.Config.HeartbeatInterval; now.Sub(br.beatSince) >= interval {
+	br.heartbeatInFlight = false
+	s.refreshController(b, heartbeatChannel)
+	wait := controllerLookupBackoff
+	if interval := s.topology.cluster.Config.HeartbeatInterval; now.Sub(br.heartbeatStartedAt) >= interval {
 		wait = interval
-		br.beatSince = sim.Never
+		br.heartbeatStartedAt = sim.Never
 	}
 	if br.epoch == kafka.NoBrokerEpoch {
-		s.engine.Schedule(now.Add(wait), evRegister, b, int64(s.net.processes[b].inc))
+		s.engine.Schedule(now.Add(wait), evRegister, b, int64(s.net.processes[b].incarnation))
 		return
 	}
-	br.beatSoon = false
-	s.scheduleBeat(now.Add(wait), b)
+	br.heartbeatQueued = false
+	s.scheduleHeartbeat(now.Add(wait), b)
 }
 
-// scheduleBeat plans a broker's next heartbeat, in place of one planned before
-// (BrokerLifecycleManager.scheduleNextCommunication: one deferred event).
-func (s *servers) scheduleBeat(at sim.Time, b nodeID) {
-	s.net.brokers[b].beatAt = at
-	s.engine.Schedule(at, evHeartbeat, b, int64(s.net.processes[b].inc))
+// scheduleHeartbeat schedules a broker's next heartbeat, replacing any that was scheduled before
+// (BrokerLifecycleManager.scheduleNextCommunication keeps a single deferred event).
+func (s *servers) scheduleHeartbeat(at sim.Time, b nodeID) {
+	s.net.brokers[b].nextHeartbeatAt = at
+	s.engine.Schedule(at, evHeartbeat, b, int64(s.net.processes[b].incarnation))
 }
 
-// onBeatDue sends the heartbeat that is due, unless another one took its place.
-func (s *servers) onBeatDue(now sim.Time, b nodeID) {
-	if s.net.brokers[b].beatAt <= now {
-		s.onHeartbeat(now, b)
+// onHeartbeatDue sends the scheduled heartbeat, unless it has been rescheduled.
+func (s *servers) onHeartbeatDue(now sim.Time, b nodeID) {
+	if s.net.brokers[b].nextHeartbeatAt <= now {
+		s.sendHeartbeat(now, b)
 	}
 }
 
-// onControlReply takes the controller's answer.
+// onControlReply handles a controller's response on the broker.
 func (s *servers) onControlReply(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	b := m.to
-	switch m.sub {
-	case controlAlter:
-		s.alterAnswered(now, b, m)
-	case controlDirectory:
-		if br := &s.net.brokers[b]; m.code == controlOK && m.epoch == br.epoch {
-			br.wiped = false
+	switch m.subtype {
+	case controlAlterPartition:
+		s.onAlterPartitionResponse(now, b, m)
+	case controlAssignDirectory:
+		if br := &s.net.brokers[b]; m.errorCode == controlOK && m.brokerEpoch == br.epoch {
+			br.diskWiped = false
 		}
 	case controlRegister, controlHeartbeat:
 		br := &s.net.brokers[b]
-		if br.beatWait && m.number == int64(br.beat) {
-			br.beatWait = false
-			br.broken[beatChannel] = false
+		if br.heartbeatInFlight && m.requestNumber == int64(br.heartbeatNumber) {
+			br.heartbeatInFlight = false
+			br.channelFailed[heartbeatChannel] = false
 			switch {
-			case m.code == controlNotController:
-				s.beatFailed(now, b)
-			case m.sub == controlRegister:
-				br.beatSince = sim.Never
-				s.registered(now, b, m)
+			case m.errorCode == controlNotController:
+				s.onHeartbeatFailed(now, b)
+			case m.subtype == controlRegister:
+				br.heartbeatStartedAt = sim.Never
+				s.onRegistrationResponse(now, b, m)
 			default:
-				br.beatSince = sim.Never
-				s.beatAnswered(now, b, m.beat)
+				br.heartbeatStartedAt = sim.Never
+				s.onHeartbeatResponse(now, b, m.heartbeatFlags)
 			}
 		}
 	}
-	s.net.free(id)
+	s.net.freeMessage(id)
 }
 
-// registered takes the answer to a registration.
-func (s *servers) registered(now sim.Time, b nodeID, m *message) {
+// onRegistrationResponse handles the controller's response to a broker registration.
+func (s *servers) onRegistrationResponse(now sim.Time, b nodeID, m *message) {
 	br := &s.net.brokers[b]
-	inc := int64(s.net.processes[b].inc)
-	if m.code == controlRefused {
-		s.engine.Schedule(now.Add(s.plan.cluster.Config.HeartbeatInterval), evRegister, b, inc)
+	inc := int64(s.net.processes[b].incarnation)
+	if m.errorCode == controlRejected {
+		s.engine.Schedule(now.Add(s.topology.cluster.Config.HeartbeatInterval), evRegister, b, inc)
 		return
 	}
-	br.epoch = m.epoch
-	if br.wiped && br.ready {
+	br.epoch = m.brokerEpoch
+	if br.diskWiped && br.logsLoaded {
 		s.assignDirectory(now, b)
 	}
-	s.onHeartbeat(now, b)
+	s.sendHeartbeat(now, b)
 }
 
-// assignDirectory tells the controller where the replicas of a broker with new
-// disks are; it is told again after each heartbeat until it has answered.
+// assignDirectory reports the new log directory of a broker whose disk was replaced to the
+// controller. It is repeated after each heartbeat until the controller confirms it.
 func (s *servers) assignDirectory(now sim.Time, b nodeID) {
-	if s.addressed(b, beatChannel) >= 0 {
-		id := s.newControl(b, controlDirectory)
+	if s.controllerFor(b, heartbeatChannel) >= 0 {
+		id := s.newControlRequest(b, controlAssignDirectory)
 		s.net.messages[id].stream = int32(b)
 		s.net.send(id, now)
 	}
 }
 
-// beatAnswered moves a broker on in its life
+// onHeartbeatResponse advances a broker's lifecycle according to a heartbeat response
 // (BrokerLifecycleManager.BrokerHeartbeatResponseEvent).
-func (s *servers) beatAnswered(now sim.Time, b nodeID, answer uint8) {
+func (s *servers) onHeartbeatResponse(now sim.Time, b nodeID, flags uint8) {
 	br := &s.net.brokers[b]
-	inc := int64(s.net.processes[b].inc)
-	next := s.plan.cluster.Config.HeartbeatInterval
-	if answer&staleEpoch != 0 {
-		s.scheduleBeat(now.Add(next), b)
+	inc := int64(s.net.processes[b].incarnation)
+	next := s.topology.cluster.Config.HeartbeatInterval
+	if flags&flagStaleEpoch != 0 {
+		s.scheduleHeartbeat(now.Add(next), b)
 		return
 	}
-	br.fenced = answer&isFenced != 0
-	if br.wiped && br.ready {
+	br.fenced = flags&flagFenced != 0
+	if br.diskWiped && br.logsLoaded {
 		s.assignDirectory(now, b)
 	}
 	switch {
-	case br.shutdown && answer&shouldShutdown != 0:
-		s.engine.Schedule(now.Add(closeTime), evExit, b, inc)
+	case br.wantsShutdown && flags&flagShouldShutdown != 0:
+		s.engine.Schedule(now.Add(socketCloseDelay), evBrokerExit, b, inc)
 		return
-	case br.shutdown:
-		// Waits for its release at the usual pace after the first two beats
-		// (BrokerLifecycleManager, PENDING_CONTROLLED_SHUTDOWN).
-		if br.registers == 0 {
-			br.registers = 1
+	case br.wantsShutdown:
+		// After the first two heartbeats, the broker waits for permission to shut down at the
+		// normal heartbeat interval (BrokerLifecycleManager, PENDING_CONTROLLED_SHUTDOWN).
+		if br.shutdownHeartbeats == 0 {
+			br.shutdownHeartbeats = 1
 			next = 50 * time.Millisecond
 		}
-	case br.life == lifeStarting && !br.caughtUp:
-		br.caughtUp = answer&isCaughtUp != 0
-		next = startingBeat
-	case br.life == lifeStarting && !br.fenced && br.settled:
-		br.life = lifeRunning
-		s.brokerServes(now, b)
+	case br.state == brokerStarting && !br.metadataCaughtUp:
+		br.metadataCaughtUp = flags&flagCaughtUp != 0
+		next = startupHeartbeatInterval
+	case br.state == brokerStarting && !br.fenced && br.readyToUnfence:
+		br.state = brokerRunning
+		s.onBrokerServing(now, b)
 	}
-	if br.beatSoon {
-		br.beatSoon, next = false, 0
+	if br.heartbeatQueued {
+		br.heartbeatQueued, next = false, 0
 	}
-	s.scheduleBeat(now.Add(next), b)
+	s.scheduleHeartbeat(now.Add(next), b)
 }
 
-// onReady ends the loading of a broker's logs: it takes over the metadata and
-// begins to follow.
-func (s *servers) onReady(now sim.Time, b nodeID) {
+// onLogsLoaded runs when a starting broker has loaded its logs. The broker applies the metadata,
+// starts fetching and schedules its periodic tasks.
+func (s *servers) onLogsLoaded(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	br.ready = true
-	for _, r := range s.cluster.hosts[b] {
+	br.logsLoaded = true
+	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
-		rep.role, rep.epoch = roleNone, -1
-		rep.hw = max(min(rep.checkpoint, rep.log.end), rep.log.start)
+		rep.role, rep.leaderEpoch = roleNone, -1
+		rep.hw = max(min(rep.checkpointedHW, rep.log.end), rep.log.start)
 		rep.log.flushedAt = now
 	}
-	s.catchUp(now, b)
-	if br.wiped && br.epoch != kafka.NoBrokerEpoch {
+	s.catchUpMetadata(now, b)
+	if br.diskWiped && br.epoch != kafka.NoBrokerEpoch {
 		s.assignDirectory(now, b)
 	}
-	config := &s.plan.cluster.Config
-	inc := int64(s.net.processes[b].inc)
+	config := &s.topology.cluster.Config
+	inc := int64(s.net.processes[b].incarnation)
 	s.engine.Schedule(now.Add(config.ReplicaLagTimeMax/2), evISRCheck, b, inc)
-	s.engine.Schedule(now.Add(checkpointsEvery(config)), evCheckpoint, b, inc)
-	s.engine.Schedule(now.Add(firstFlushCheck), evFlushCheck, b, inc)
+	s.engine.Schedule(now.Add(checkpointInterval(config)), evCheckpoint, b, inc)
+	s.engine.Schedule(now.Add(initialFlushCheckDelay), evFlushCheck, b, inc)
 	s.scheduleRetention(now, b)
 }
 
-// brokerServes opens a broker to clients and to followers: its sockets accept
-// from now on.
-func (s *servers) brokerServes(now sim.Time, b nodeID) {
-	s.tellLife(now, b, eventlog.Serves)
-	s.cluster.noteBroker(now, b)
-	for _, r := range s.cluster.hosts[b] {
+// onBrokerServing runs when a broker starts accepting connections from clients and followers.
+func (s *servers) onBrokerServing(now sim.Time, b nodeID) {
+	s.recordProcessEvent(now, b, eventlog.Serving)
+	s.cluster.updateBrokerAvailability(now, b)
+	for _, r := range s.cluster.brokerReplicas[b] {
 		if rep := &s.cluster.replicas[r]; rep.role == roleLeader {
-			s.coordinatorElected(now, rep)
+			s.onCoordinatorElected(now, rep)
 		}
 	}
 }
 
-// checkpointsEvery is how often a broker writes its high watermarks down.
-func checkpointsEvery(c *scenario.BrokerConfig) time.Duration {
-	return max(c.HWCheckpointInterval, leastCheck)
+// checkpointInterval returns the interval between a broker's high watermark checkpoints.
+func checkpointInterval(c *scenario.BrokerConfig) time.Duration {
+	return max(c.HWCheckpointInterval, minLogTaskInterval)
 }
 
-// onCheckpoint writes the high watermarks down.
+// onCheckpoint checkpoints the high watermarks of a broker's replicas.
 func (s *servers) onCheckpoint(now sim.Time, b nodeID) {
-	for _, r := range s.cluster.hosts[b] {
-		s.cluster.replicas[r].checkpoint = s.cluster.replicas[r].hw
+	for _, r := range s.cluster.brokerReplicas[b] {
+		s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].hw
 	}
-	s.engine.Schedule(now.Add(checkpointsEvery(&s.plan.cluster.Config)), evCheckpoint, b, int64(s.net.processes[b].inc))
+	s.engine.Schedule(now.Add(checkpointInterval(&s.topology.cluster.Config)), evCheckpoint, b, int64(s.net.processes[b].incarnation))
 }
 
-// controllerSocketTimeout is controller.socket.timeout.ms: a controller that has
-// been silent for so long is connected to anew, and asked again.
+// controllerSocketTimeout is controller.socket.timeout.ms. After this long without a response, a
+// broker reconnects to the controller and resends its request.
 const controllerSocketTimeout = 30 * time.Second
 
-// crashBroker ends a broker process: its sockets close, its memory is gone, its
-// page cache stays. With machine, the host vanishes and with it whatever was not
-// synced.
-func (s *servers) crashBroker(now sim.Time, b nodeID, machine bool) {
+// crashBroker kills a broker process. Its sockets close and its memory is lost, but the page cache
+// survives. If machineLost is set, the host goes down too and all unsynced data is lost.
+func (s *servers) crashBroker(now sim.Time, b nodeID, machineLost bool) {
 	br := &s.net.brokers[b]
-	s.net.die(now, b, machine)
-	how := eventlog.Died
-	if machine {
-		how = eventlog.MachineDied
+	s.net.killProcess(now, b, machineLost)
+	cause := eventlog.Killed
+	if machineLost {
+		cause = eventlog.MachineLost
 	}
-	s.tellLife(now, b, how)
-	br.life = lifeDown
-	br.ready, br.gone = false, now
+	s.recordProcessEvent(now, b, cause)
+	br.state = brokerDown
+	br.logsLoaded, br.exitedAt = false, now
 	s.dropBrokerState(now, b)
-	if machine {
-		s.loseUnsynced(now, b)
+	if machineLost {
+		s.discardUnsyncedData(now, b)
 	} else {
-		s.net.machines.host.Crash(now, int(b))
-		s.resetPeers(now, b)
+		s.net.machines.host.CrashProcess(now, int(b))
+		s.resetPeerConnections(now, b)
 	}
-	s.cluster.noteBroker(now, b)
-	s.voterDown(now, b, controller.VoterCrashed)
+	s.cluster.updateBrokerAvailability(now, b)
+	s.onVoterDown(now, b, controller.VoterCrashed)
 }
 
-// dropBrokerState frees what a dead process held.
+// dropBrokerState releases the requests, fetch sessions and roles that a dead broker process held.
 func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	for _, r := range s.cluster.hosts[b] {
+	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
-		s.coordinatorResigned(now, rep)
-		for at := rep.waiting; at < len(rep.waits); at++ {
-			id := rep.waits[at].message
+		s.onCoordinatorResigned(now, rep)
+		for at := rep.produceWaitHead; at < len(rep.produceWaits); at++ {
+			id := rep.produceWaits[at].message
 			if id == noMessage {
 				continue
 			}
 			if m := &s.net.messages[id]; m.ticket != 0 {
 				m.ticket = 0
-				s.net.handler.dropped(now, id)
+				s.net.handler.dropMessage(now, id)
 			}
 		}
-		rep.waits, rep.waiting = rep.waits[:0], 0
-		rep.parked = rep.parked[:0]
+		rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:0], 0
+		rep.waitingConsumers = rep.waitingConsumers[:0]
 		s.removeFromFetcher(now, r)
-		s.cluster.closeLossWindows(now, r, s.cluster.control.image[rep.partition].LeaderEpoch)
+		s.cluster.closeLossWindows(now, r, s.cluster.controlPlane.image[rep.partition].LeaderEpoch)
 		rep.role = roleNone
-		rep.alter = false
+		rep.alterQueued = false
 	}
-	s.dropParkedConsumers(now, b)
+	s.dropDelayedConsumerFetches(now, b)
 	for i := range s.net.connections.all {
 		if c := &s.net.connections.all[i]; c.broker == b {
-			s.net.emptyConnection(now, c)
+			s.net.dropQueuedRequests(now, c)
 		}
 	}
-	br.timeouts, br.timeoutHead, br.timeoutDue = br.timeouts[:0], 0, sim.Never
+	br.timeouts, br.timeoutHead, br.nextTimeoutAt = br.timeouts[:0], 0, sim.Never
 	for f := s.fetcherBetween(b, 0, 0); f < s.fetcherBetween(b+1, 0, 0); f++ {
 		thread := &s.net.fetchers[f]
-		thread.session++
-		thread.inFlight, thread.established = false, false
-		thread.asks = thread.asks[:0]
-		thread.retryAt, thread.busy = 0, 0
-		if thread.parked != noMessage {
-			s.net.free(thread.parked)
-			thread.parked = noMessage
+		thread.requestNumber++
+		thread.inFlight, thread.sessionEstablished = false, false
+		thread.replicasToRequest = thread.replicasToRequest[:0]
+		thread.retryAt, thread.busyUntil = 0, 0
+		if thread.delayedFetch != noMessage {
+			s.net.freeMessage(thread.delayedFetch)
+			thread.delayedFetch = noMessage
 		}
-		thread.news = thread.news[:0]
+		thread.updatedReplicas = thread.updatedReplicas[:0]
 	}
-	s.touched = s.touched[:0]
+	s.fetchersToWake = s.fetchersToWake[:0]
 }
 
-// resetPeers tells everybody connected to a dead process that it is gone: the
-// kernel closes its sockets, after what stands in their send buffers. A peer reads
-// the answers that had left the process first (kafka.md J.1), and a fetcher whose
-// answer is under way finds the closed connection with its next request.
-func (s *servers) resetPeers(now sim.Time, b nodeID) {
-	for follower := range nodeID(s.plan.brokers) {
-		for i := range int32(s.plan.cluster.Config.ReplicaFetchers) {
+// resetPeerConnections notifies every node connected to a dead broker process. The kernel closes
+// the sockets after draining their send buffers, so peers first receive the responses that had
+// already left the process (kafka.md J.1). A fetcher with a response in transit notices the closed
+// connection at its next request.
+func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
+	for follower := range nodeID(s.topology.brokerCount) {
+		for i := range int32(s.topology.cluster.Config.ReplicaFetchers) {
 			f := s.fetcherBetween(follower, b, i)
 			thread := &s.net.fetchers[f]
-			answered := thread.answered == thread.session && thread.answerSent < now
-			if thread.inFlight && !answered && s.net.reachable(b, follower) {
-				delay := s.net.delayBetween(b, follower, s.net.fetcherAt+int32(f))
-				s.engine.Schedule(now.Add(delay), evFetcherReset, sim.Entity(f), int64(thread.session))
+			answered := thread.lastAnsweredRequest == thread.requestNumber && thread.responseSentAt < now
+			if thread.inFlight && !answered && s.net.canReach(b, follower) {
+				delay := s.net.drawOneWayDelay(b, follower, s.net.firstFetcherStream+int32(f))
+				s.engine.Schedule(now.Add(delay), evFetcherReset, sim.Entity(f), int64(thread.requestNumber))
 			}
 		}
 	}
-	for i := range s.cluster.producer {
-		if node := s.producerNode(producerID(i)); s.cluster.producer[i].connected[b] >= 0 && s.net.reachable(b, node) {
-			// Behind the last answer on the way to the client.
-			arrive := max(now.Add(s.net.delayBetween(b, node, int32(node))), s.net.lastAnswer(s.net.connection(node, b)))
-			s.engine.Schedule(arrive, evClientReset, node, int64(b)<<32|int64(s.cluster.producer[i].connected[b]))
+	for i := range s.cluster.producers {
+		if node := s.producerNode(producerID(i)); s.cluster.producers[i].connectedIncarnation[b] >= 0 && s.net.canReach(b, node) {
+			// The reset arrives after the last response in transit to the client.
+			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))), s.net.lastResponseArrival(s.net.connectionTo(node, b)))
+			s.engine.Schedule(arrive, evClientReset, node, int64(b)<<32|int64(s.cluster.producers[i].connectedIncarnation[b]))
 		}
 	}
 	s.notifier.resetMembers(now, b)
 }
 
-// parkedAt frees the fetch requests that wait at a broker; their followers learn
-// of it by the reset, or by their socket timeout.
-func (s *servers) freeParkedAt(b nodeID) {
-	for follower := range nodeID(s.plan.brokers) {
-		for i := range int32(s.plan.cluster.Config.ReplicaFetchers) {
-			if thread := &s.net.fetchers[s.fetcherBetween(follower, b, i)]; thread.parked != noMessage {
-				s.net.free(thread.parked)
-				thread.parked = noMessage
+// dropDelayedReplicaFetches frees the follower fetches waiting at broker b. The followers notice
+// through a connection reset or their socket timeout.
+func (s *servers) dropDelayedReplicaFetches(b nodeID) {
+	for follower := range nodeID(s.topology.brokerCount) {
+		for i := range int32(s.topology.cluster.Config.ReplicaFetchers) {
+			if thread := &s.net.fetchers[s.fetcherBetween(follower, b, i)]; thread.delayedFetch != noMessage {
+				s.net.freeMessage(thread.delayedFetch)
+				thread.delayedFetch = noMessage
 			}
 		}
 	}
 }
 
-// stopBroker asks a broker to stop in order (SIGTERM).
+// stopBroker begins a graceful shutdown of a broker, as SIGTERM does.
 func (s *servers) stopBroker(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
 	if !s.net.processes[b].up {
 		return
 	}
 	switch {
-	case br.life == lifeStarting:
-		// BrokerServer.shutdown does nothing before startup is over: the process ends as it is.
-		s.endBroker(now, b, now)
+	case br.state == brokerStarting:
+		// BrokerServer.shutdown does nothing until startup is complete, so the process just exits.
+		s.endBrokerProcess(now, b, now)
 		return
-	case !s.plan.cluster.Config.ControlledShutdown:
-		s.exitBroker(now, b)
+	case !s.topology.cluster.Config.ControlledShutdown:
+		s.shutDownCleanly(now, b)
 		return
 	}
-	br.life = lifeStopping
-	s.tellLife(now, b, eventlog.Stopping)
-	br.registers = 0
-	s.engine.Schedule(now.Add(s.net.machines.Signal(int(b))), evStopping, b, int64(s.net.processes[b].inc))
+	br.state = brokerStopping
+	s.recordProcessEvent(now, b, eventlog.Stopping)
+	br.shutdownHeartbeats = 0
+	s.engine.Schedule(now.Add(s.net.machines.DrawSignalDelay(int(b))), evShutdownRequested, b, int64(s.net.processes[b].incarnation))
 }
 
-// beatNow sends a heartbeat at once, or as soon as the one under way is answered
+// sendHeartbeatImmediately sends a heartbeat now, or as soon as the one in flight is answered
 // (scheduleNextCommunicationImmediately, nextSchedulingShouldBeImmediate).
-func (s *servers) beatNow(now sim.Time, b nodeID) {
-	if br := &s.net.brokers[b]; br.beatWait {
-		br.beatSoon = true
+func (s *servers) sendHeartbeatImmediately(now sim.Time, b nodeID) {
+	if br := &s.net.brokers[b]; br.heartbeatInFlight {
+		br.heartbeatQueued = true
 		return
 	}
-	s.onHeartbeat(now, b)
+	s.sendHeartbeat(now, b)
 }
 
-// exitBroker ends a broker process in order: the logs that it has loaded are flushed and
-// marked.
-func (s *servers) exitBroker(now sim.Time, b nodeID) {
-	if br := &s.net.brokers[b]; br.ready {
-		br.marker = marker{there: true, epoch: br.epoch}
-		for _, r := range s.cluster.hosts[b] {
-			s.cluster.replicas[r].checkpoint = s.cluster.replicas[r].hw
+// shutDownCleanly ends a broker process. If its logs are loaded, it first flushes them and writes
+// the clean shutdown file.
+func (s *servers) shutDownCleanly(now sim.Time, b nodeID) {
+	if br := &s.net.brokers[b]; br.logsLoaded {
+		br.shutdownFile = cleanShutdownFile{exists: true, epoch: br.epoch}
+		for _, r := range s.cluster.brokerReplicas[b] {
+			s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].hw
 		}
 		s.syncLogs(now, b)
 	}
-	s.endBroker(now, b, now.Add(s.net.machines.Exit(int(b))))
+	s.endBrokerProcess(now, b, now.Add(s.net.machines.DrawExitDelay(int(b))))
 }
 
-// endBroker closes a broker's sockets by itself; its process lasts until gone.
-func (s *servers) endBroker(now sim.Time, b nodeID, gone sim.Time) {
+// endBrokerProcess closes the sockets of a broker that exits on its own. The process lingers until
+// exitAt.
+func (s *servers) endBrokerProcess(now sim.Time, b nodeID, exitAt sim.Time) {
 	br := &s.net.brokers[b]
-	s.net.die(now, b, false)
-	s.tellLife(now, b, eventlog.Exited)
-	br.life, br.ready, br.gone = lifeDown, false, gone
+	s.net.killProcess(now, b, false)
+	s.recordProcessEvent(now, b, eventlog.Exited)
+	br.state, br.logsLoaded, br.exitedAt = brokerDown, false, exitAt
 	s.dropBrokerState(now, b)
-	s.freeParkedAt(b)
-	s.resetPeers(now, b)
-	s.cluster.noteBroker(now, b)
-	s.voterDown(now, b, controller.VoterStopped)
-	if br.returns {
-		br.returns = false
-		s.bringBack(now, b)
+	s.dropDelayedReplicaFetches(b)
+	s.resetPeerConnections(now, b)
+	s.cluster.updateBrokerAvailability(now, b)
+	s.onVoterDown(now, b, controller.VoterStopped)
+	if br.restartAfterStop {
+		br.restartAfterStop = false
+		s.restartBroker(now, b)
 	}
 }

@@ -6,73 +6,72 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An entry is one batch in one replica's log.
-type entry struct {
-	base  kafka.Offset
-	epoch kafka.LeaderEpoch
-	batch batchID
-	disk  int64 // bytes that this replica's broker had appended with it
+// A logEntry is one batch in a replica's log.
+type logEntry struct {
+	baseOffset   kafka.Offset
+	leaderEpoch  kafka.LeaderEpoch
+	batch        batchID
+	diskPosition int64 // the broker's total appended bytes, including this batch
 }
 
-// A replicaLog is one replica's log of one partition. Entries keep their
-// position (absolute, counted from the first batch ever appended), so that logs
-// that agree hold the same batch at the same position.
+// A replicaLog is the log of one partition replica. Each entry has an absolute position, counted
+// from the first batch ever appended, so logs that agree hold the same batch at the same position.
 type replicaLog struct {
-	entries []entry // positions first .. first+len
-	first   int64
-	start   kafka.Offset // log start offset
-	end     kafka.Offset // log end offset
-	epochs  replication.EpochCache
-	bytes   int64 // in the log now
-	// flushed is the offset below which the log has been synced by itself, beside what
-	// the kernel writes back (LocalLog.recoveryPoint, as far as flushes move it).
-	flushed   kafka.Offset
-	flushedAt sim.Time // when it last was, or was loaded
-	loaded    int64    // up to where (entry.disk) somebody has last read it from the disk
-	segment   int64    // bytes in the active segment; fewer after a truncation into an older one
-	began     sim.Time // when the first record of that was made
+	entries       []logEntry // entries[i] is at position firstPosition+i
+	firstPosition int64
+	start         kafka.Offset // log start offset
+	end           kafka.Offset // log end offset
+	epochs        replication.EpochCache
+	bytes         int64 // current size of the log
+	// flushedOffset is the offset below which the broker has explicitly synced the log, regardless
+	// of the kernel's write-back (LocalLog.recoveryPoint, to the extent that flushes advance it).
+	flushedOffset      kafka.Offset
+	flushedAt          sim.Time // time of the last flush, or when the log was loaded
+	lastDiskRead       int64    // diskPosition of the last batch that was read from disk
+	activeSegmentBytes int64    // underestimated after a truncation into an older segment
+	activeSegmentStart sim.Time // timestamp of the first batch in the active segment
 
-	files deletedFiles // removed from the log, but still on the disk
+	deletedFiles deletedFiles // removed from the log, but still on the disk
 }
 
-// endPosition is the position of the next batch.
-func (l *replicaLog) endPosition() int64 { return l.first + int64(len(l.entries)) }
+// endPosition returns the position at which the next batch will be appended.
+func (l *replicaLog) endPosition() int64 { return l.firstPosition + int64(len(l.entries)) }
 
-// at is the entry at a position that the log has.
-func (l *replicaLog) at(position int64) *entry { return &l.entries[position-l.first] }
+// entryAt returns the entry at a position, which must be within the log.
+func (l *replicaLog) entryAt(position int64) *logEntry { return &l.entries[position-l.firstPosition] }
 
-// next is the offset after the entry at a position.
-func (l *replicaLog) next(position int64) kafka.Offset {
-	if i := position - l.first + 1; i < int64(len(l.entries)) {
-		return l.entries[i].base
+// offsetAfter returns the offset that follows the batch at a position.
+func (l *replicaLog) offsetAfter(position int64) kafka.Offset {
+	if i := position - l.firstPosition + 1; i < int64(len(l.entries)) {
+		return l.entries[i].baseOffset
 	}
 	return l.end
 }
 
-// append adds a batch of count records at the end.
+// append adds a batch of count records to the end of the log.
 func (l *replicaLog) append(epoch kafka.LeaderEpoch, id batchID, count int32, bytes, disk int64) {
 	l.epochs.Assign(epoch, l.end)
-	l.entries = append(l.entries, entry{l.end, epoch, id, disk})
+	l.entries = append(l.entries, logEntry{l.end, epoch, id, disk})
 	l.end += kafka.Offset(count)
 	l.bytes += bytes
-	l.segment += bytes
+	l.activeSegmentBytes += bytes
 }
 
-// shrink takes the bytes of truncated batches off.
-func (l *replicaLog) shrink(bytes int64) {
+// subtractBytes reduces the log's size by the bytes of truncated batches.
+func (l *replicaLog) subtractBytes(bytes int64) {
 	l.bytes -= bytes
-	l.segment = max(0, l.segment-bytes)
+	l.activeSegmentBytes = max(0, l.activeSegmentBytes-bytes)
 }
 
-// position finds the entry that holds offset, which must be in [start, end];
-// the end's position is that of the next batch. The hint is tried first.
-func (l *replicaLog) position(offset kafka.Offset, hint int64) int64 {
-	if hint >= l.first && hint <= l.endPosition() {
+// positionOf returns the position of the batch that contains offset, which must be in [start, end].
+// For the log end offset it returns endPosition. The position hint is tried first.
+func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
+	if hint >= l.firstPosition && hint <= l.endPosition() {
 		if hint == l.endPosition() {
 			if offset == l.end {
 				return hint
 			}
-		} else if l.at(hint).base <= offset && offset < l.next(hint) {
+		} else if l.entryAt(hint).baseOffset <= offset && offset < l.offsetAfter(hint) {
 			return hint
 		}
 	}
@@ -80,87 +79,86 @@ func (l *replicaLog) position(offset kafka.Offset, hint int64) int64 {
 		return l.endPosition()
 	}
 	low, high := max(0, len(l.entries)-1), len(l.entries)
-	for back := 4; low > 0 && l.entries[low].base > offset; back *= 4 { // most offsets are near the end
+	for back := 4; low > 0 && l.entries[low].baseOffset > offset; back *= 4 { // most lookups are near the end of the log
 		low, high = max(0, low-back), low
 	}
 	for low < high {
 		mid := int(uint(low+high) >> 1)
-		if l.entries[mid].base <= offset {
+		if l.entries[mid].baseOffset <= offset {
 			low = mid + 1
 		} else {
 			high = mid
 		}
 	}
-	return l.first + int64(low) - 1
+	return l.firstPosition + int64(low) - 1
 }
 
-// lastEpoch is the epoch of the batch before offset's position.
+// lastEpoch returns the latest leader epoch in the log's epoch cache.
 func (l *replicaLog) lastEpoch() kafka.LeaderEpoch { return l.epochs.Latest() }
 
-// moreRecent says whether the log ends in a batch of a newer leader epoch than the
-// other one, or is the longer one of the same.
-func (l *replicaLog) moreRecent(than *replicaLog) bool {
-	if a, b := l.newest(), than.newest(); a != b {
+// isMoreRecentThan reports whether the log's last batch has a higher leader epoch than that of
+// other, or the same epoch and a higher end offset.
+func (l *replicaLog) isMoreRecentThan(other *replicaLog) bool {
+	if a, b := l.lastBatchEpoch(), other.lastBatchEpoch(); a != b {
 		return a > b
 	}
-	return l.end > than.end
+	return l.end > other.end
 }
 
-// newest is the leader epoch of the last batch, NoEpoch without one. Unlike
-// lastEpoch it leaves out a leader that has appended nothing.
-func (l *replicaLog) newest() kafka.LeaderEpoch {
+// lastBatchEpoch returns the leader epoch of the last batch, or NoEpoch if the log is empty. Unlike
+// lastEpoch, it ignores the epoch of a leader that has appended nothing.
+func (l *replicaLog) lastBatchEpoch() kafka.LeaderEpoch {
 	if n := len(l.entries); n > 0 {
-		return l.entries[n-1].epoch
+		return l.entries[n-1].leaderEpoch
 	}
 	return replication.NoEpoch
 }
 
-// truncate cuts the log at an offset and returns the entries that are gone, valid
-// until the next append; their bytes are the caller's to take off
-// (UnifiedLog.truncateTo). An offset below the log start leaves an empty log that
-// begins there, at the position given.
-func (l *replicaLog) truncate(to kafka.Offset, position int64) []entry {
+// truncate removes the batches from offset to onward and returns their entries, which are valid
+// until the next append (UnifiedLog.truncateTo). The caller must subtract their bytes. An offset
+// below the log start leaves an empty log that starts at that offset and at the given position.
+func (l *replicaLog) truncate(to kafka.Offset, position int64) []logEntry {
 	if to >= l.end {
-		// A leader that appended nothing has left its epoch at the end.
+		// A leader that appended nothing may have left its epoch at the log end.
 		l.epochs.TruncateFromEnd(l.end)
 		return nil
 	}
 	if to < l.start {
-		gone := l.entries
-		l.entries, l.first = l.entries[:0], position
-		l.start, l.end, l.flushed = to, to, to
+		removed := l.entries
+		l.entries, l.firstPosition = l.entries[:0], position
+		l.start, l.end, l.flushedOffset = to, to, to
 		l.epochs.Entries = l.epochs.Entries[:0]
-		return gone
+		return removed
 	}
-	keep := l.position(to, l.first) - l.first
-	gone := l.entries[keep:]
+	keep := l.positionOf(to, l.firstPosition) - l.firstPosition
+	removed := l.entries[keep:]
 	l.entries = l.entries[:keep]
-	l.end = gone[0].base
-	l.flushed = min(l.flushed, l.end)
+	l.end = removed[0].baseOffset
+	l.flushedOffset = min(l.flushedOffset, l.end)
 	l.epochs.TruncateFromEnd(l.end)
-	return gone
+	return removed
 }
 
-// removeFront drops the first n batches (retention).
+// removeFront removes the oldest n batches, whose total size is bytes.
 func (l *replicaLog) removeFront(n int, bytes int64) {
-	l.first += int64(n)
+	l.firstPosition += int64(n)
 	l.entries = l.entries[n:]
 	l.bytes -= bytes
 	if len(l.entries) > 0 {
-		l.start = l.entries[0].base
+		l.start = l.entries[0].baseOffset
 	} else {
-		l.start, l.segment = l.end, 0
+		l.start, l.activeSegmentBytes = l.end, 0
 	}
-	l.flushed = max(l.flushed, l.start)
+	l.flushedOffset = max(l.flushedOffset, l.start)
 	l.epochs.TruncateFromStart(l.start)
 }
 
-// reset empties the log so that it starts at offset, whose position is known
+// reset empties the log and restarts it at the given offset and position
 // (UnifiedLog.truncateFullyAndStartAt).
 func (l *replicaLog) reset(offset kafka.Offset, position int64) {
 	l.entries = l.entries[:0]
-	l.first = position
-	l.start, l.end, l.flushed = offset, offset, offset
+	l.firstPosition = position
+	l.start, l.end, l.flushedOffset = offset, offset, offset
 	l.epochs.Entries = l.epochs.Entries[:0]
-	l.bytes, l.segment, l.files.obsolete = 0, 0, 0
+	l.bytes, l.activeSegmentBytes, l.deletedFiles.obsoleteBytes = 0, 0, 0
 }

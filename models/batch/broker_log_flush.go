@@ -7,45 +7,46 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// firstFlushCheck is how long after it has loaded its logs a broker first looks for those
-// that flush.ms wants on disk (log.initial.task.delay.ms).
-const firstFlushCheck = 30 * time.Second
+// initialFlushCheckDelay is the time from loading the logs to a broker's first check for logs that
+// flush.ms requires it to sync (log.initial.task.delay.ms).
+const initialFlushCheckDelay = 30 * time.Second
 
-// beginFlushChecks starts the raster of a broker that has been up for long. The only look
-// of one without a raster is behind it.
-func (s *servers) beginFlushChecks(b nodeID, phase float64) {
-	if every := s.plan.cluster.Config.FlushCheckInterval; every != scenario.Forever {
-		s.engine.Schedule(sim.Time(phase*float64(every)), evFlushCheck, b, int64(s.net.processes[b].inc))
+// startFlushChecks schedules the periodic flush check of a broker that is already running, at the
+// given phase of its interval. Without an interval, the broker's only check is already in the past.
+func (s *servers) startFlushChecks(b nodeID, phase float64) {
+	if interval := s.topology.cluster.Config.FlushCheckInterval; interval != scenario.Forever {
+		s.engine.Schedule(sim.Time(phase*float64(interval)), evFlushCheck, b, int64(s.net.processes[b].incarnation))
 	}
 }
 
-// onFlushCheck syncs the logs of a broker that have not been synced for flush.ms
-// (LogManager.flushDirtyLogs). The time of the last flush is that of its end, in whole
-// milliseconds, so that with flush.ms as long as the raster a log is often synced at every
-// second look only. Unless log.flush.scheduler.interval.ms is set the first look is the last.
+// onFlushCheck syncs the logs of a broker that have not been flushed for flush.ms
+// (LogManager.flushDirtyLogs). The last flush time is when that flush ended, in whole milliseconds,
+// so if flush.ms equals the check interval, a log is often synced only at every second check.
+// Unless log.flush.scheduler.interval.ms is set, the check runs only once.
 func (s *servers) onFlushCheck(now sim.Time, b nodeID) {
-	for _, r := range s.cluster.hosts[b] {
+	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
-		after := s.topicConfig[s.plan.partitions[rep.partition].topic].FlushTime
-		if after != scenario.Forever && rep.log.flushed < rep.log.end && milliseconds(now)-milliseconds(rep.log.flushedAt) >= after.Milliseconds() {
-			s.flush(now, rep)
+		flushInterval := s.topicConfig[s.topology.partitions[rep.partition].topic].FlushTime
+		if flushInterval != scenario.Forever && rep.log.flushedOffset < rep.log.end && clockMillis(now)-clockMillis(rep.log.flushedAt) >= flushInterval.Milliseconds() {
+			s.flushLog(now, rep)
 		}
 	}
-	if every := s.plan.cluster.Config.FlushCheckInterval; every != scenario.Forever {
-		s.engine.Schedule(now.Add(every), evFlushCheck, b, int64(s.net.processes[b].inc))
+	if interval := s.topology.cluster.Config.FlushCheckInterval; interval != scenario.Forever {
+		s.engine.Schedule(now.Add(interval), evFlushCheck, b, int64(s.net.processes[b].incarnation))
 	}
 }
 
-// milliseconds is what a broker's clock says at a moment.
-func milliseconds(at sim.Time) int64 { return int64(at) / int64(time.Millisecond) }
+// clockMillis truncates a time to whole milliseconds, the resolution of a broker's clock.
+func clockMillis(at sim.Time) int64 { return int64(at) / int64(time.Millisecond) }
 
-// warnOfFlushTime says that a setting which promises much does nothing.
-func (s *servers) warnOfFlushTime() {
-	if s.plan.cluster.Config.FlushCheckInterval != scenario.Forever {
+// warnIfFlushMsIsIneffective warns if a topic sets flush.ms but log.flush.scheduler.interval.ms is
+// unset, so that no periodic flush happens.
+func (s *servers) warnIfFlushMsIsIneffective() {
+	if s.topology.cluster.Config.FlushCheckInterval != scenario.Forever {
 		return
 	}
-	for i := range s.plan.spec.Topics {
-		if s.plan.spec.Topics[i].Config.FlushTime != scenario.Forever {
+	for i := range s.topology.spec.Topics {
+		if s.topology.spec.Topics[i].Config.FlushTime != scenario.Forever {
 			s.warn("flush.ms and log.flush.interval.ms sync nothing but once, 30 s after a broker's start: how often brokers look is log.flush.scheduler.interval.ms, which is not set")
 			return
 		}

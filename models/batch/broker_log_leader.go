@@ -11,16 +11,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// refusal is why replica r does not serve who asks in an epoch, or fetchOK. The epoch
-// comes first (Partition.getLocalLog): who has lost the leadership knows a newer one, so
-// that readers are fenced, and never hear that it is not the leader.
-func (s *servers) refusal(r replicaID, epoch kafka.LeaderEpoch) uint8 {
+// leadershipError returns the error for a fetch from replica r in the given leader epoch, or
+// fetchOK. The epoch is checked first (Partition.getLocalLog). A former leader knows a newer epoch,
+// so its clients get FENCED_LEADER_EPOCH rather than NOT_LEADER_OR_FOLLOWER.
+func (s *servers) leadershipError(r replicaID, epoch kafka.LeaderEpoch) uint8 {
 	switch {
 	case r < 0:
 		return fetchNotLeader
-	case epoch > s.cluster.replicas[r].epoch:
+	case epoch > s.cluster.replicas[r].leaderEpoch:
 		return fetchUnknownEpoch
-	case epoch < s.cluster.replicas[r].epoch:
+	case epoch < s.cluster.replicas[r].leaderEpoch:
 		return fetchFencedEpoch
 	case s.cluster.replicas[r].role != roleLeader:
 		return fetchNotLeader
@@ -28,200 +28,199 @@ func (s *servers) refusal(r replicaID, epoch kafka.LeaderEpoch) uint8 {
 	return fetchOK
 }
 
-// moveHW lets a leader's high watermark follow its log ends, and tells who waits
-// for it.
-func (s *servers) moveHW(now sim.Time, r replicaID) {
-	s.tellLog(now, r)
+// advanceHighWatermark recomputes a leader's high watermark. If it moves, the followers are
+// notified and delayed produce and fetch requests are completed.
+func (s *servers) advanceHighWatermark(now sim.Time, r replicaID) {
+	s.recordAppends(now, r)
 	rep := &s.cluster.replicas[r]
-	l := &rep.leader
+	l := &rep.leaderState
 	var eligible kafka.ReplicaSet
 	if l.ISR.Maximal().Len() < len(l.Followers) {
-		eligible = s.eligible(rep)
+		eligible = s.isrEligibleReplicas(rep)
 	}
-	hw := l.HighWatermark(now, rep.log.end, eligible, s.plan.cluster.Config.ReplicaLagTimeMax)
+	hw := l.HighWatermark(now, rep.log.end, eligible, s.topology.cluster.Config.ReplicaLagTimeMax)
 	if hw == l.HW {
 		return
 	}
-	s.cluster.checkHW(rep, hw)
+	s.cluster.checkHWAdvance(rep, hw)
 	l.HW, rep.hw = hw, hw
-	s.tellMark(now, rep)
+	s.recordHighWatermark(now, rep)
 	for i := range l.Followers {
 		if kafka.ReplicaIndex(i) != rep.index {
-			s.tellFollower(r, i, false)
+			s.notifyFollower(r, i, false)
 		}
 	}
-	s.completeWaits(now, rep)
-	s.wakeConsumers(now, r)
+	s.completeProduceWaits(now, rep)
+	s.completeConsumerFetches(now, r)
 }
 
-// eligible is the set of replicas that may join the ISR as this leader's broker
-// sees it: unfenced, not shutting down, and fetching with the registered epoch
-// or without one (Partition.isReplicaIsrEligible).
-func (s *servers) eligible(rep *replica) kafka.ReplicaSet {
+// isrEligibleReplicas returns the followers that may join the ISR according to the leader's
+// metadata: those that are unfenced, not shutting down, and fetching with their registered broker
+// epoch or with none (Partition.isReplicaIsrEligible).
+func (s *servers) isrEligibleReplicas(rep *replica) kafka.ReplicaSet {
 	var set kafka.ReplicaSet
-	for i, id := range s.cluster.assigned[rep.partition] {
+	for i, id := range s.cluster.assignments[rep.partition] {
 		index := kafka.ReplicaIndex(i)
 		if index == rep.index {
 			continue
 		}
-		peer := &s.cluster.peers[int(rep.broker)*s.plan.brokers+int(id)-1]
-		epoch := rep.leader.Followers[i].BrokerEpoch
-		if !peer.fenced && !peer.stopping && (epoch == kafka.NoBrokerEpoch || epoch == peer.epoch) {
+		peer := &s.cluster.brokerViews[int(rep.broker)*s.topology.brokerCount+int(id)-1]
+		epoch := rep.leaderState.Followers[i].BrokerEpoch
+		if !peer.fenced && !peer.inControlledShutdown && (epoch == kafka.NoBrokerEpoch || epoch == peer.epoch) {
 			set = set.With(index)
 		}
 	}
-	return set &^ s.cluster.known(rep.broker, rep.partition).Absent
+	return set &^ s.cluster.partitionStateOn(rep.broker, rep.partition).Absent
 }
 
-// expand proposes follower i for the ISR if it may join.
-func (s *servers) expand(now sim.Time, r replicaID, i kafka.ReplicaIndex) {
+// maybeExpandISR proposes adding follower i to the ISR if it is caught up and eligible.
+func (s *servers) maybeExpandISR(now sim.Time, r replicaID, i kafka.ReplicaIndex) {
 	rep := &s.cluster.replicas[r]
-	l := &rep.leader
-	if l.ISR.Committed.Has(i) || !l.CanExpand(i) || !s.eligible(rep).Has(i) {
+	l := &rep.leaderState
+	if l.ISR.Committed.Has(i) || !l.CanExpand(i) || !s.isrEligibleReplicas(rep).Has(i) {
 		return
 	}
-	s.propose(now, r, l.ISR.Committed.With(i))
+	s.proposeISR(now, r, l.ISR.Committed.With(i))
 }
 
-// proposeFrom looks at every partition of a fetcher for a follower that may join
-// the ISR though its log end has not moved: it became eligible meanwhile.
-func (s *servers) proposeFrom(now sim.Time, f fetcherID) {
+// maybeExpandISRsOfFetcher checks each partition of a fetcher for a follower that has become
+// eligible for the ISR even though its log end has not moved.
+func (s *servers) maybeExpandISRsOfFetcher(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
-	outside := int32(0)
+	outOfISR := int32(0)
 	for _, id := range thread.replicas {
 		follower := &s.cluster.replicas[id]
 		r := s.cluster.replicaOn(follower.partition, int(thread.leader))
-		if r < 0 || s.cluster.replicas[r].role != roleLeader || s.cluster.replicas[r].epoch != follower.epoch {
-			outside++
+		if r < 0 || s.cluster.replicas[r].role != roleLeader || s.cluster.replicas[r].leaderEpoch != follower.leaderEpoch {
+			outOfISR++
 			continue
 		}
 		rep := &s.cluster.replicas[r]
-		if rep.leader.ISR.Committed.Has(follower.index) {
+		if rep.leaderState.ISR.Committed.Has(follower.index) {
 			continue
 		}
-		outside++
-		if !follower.named {
+		outOfISR++
+		if !follower.inFetchSession {
 			continue
 		}
-		if known := &rep.leader.Followers[follower.index]; known.LogEnd != replication.UnknownOffset {
-			known.BrokerEpoch = s.fetchEpoch(thread)
-			if known.LogEnd == rep.log.end {
-				known.OnFetch(now, known.LogEnd, rep.log.end, known.BrokerEpoch)
+		if followerState := &rep.leaderState.Followers[follower.index]; followerState.LogEnd != replication.UnknownOffset {
+			followerState.BrokerEpoch = s.followerBrokerEpoch(thread)
+			if followerState.LogEnd == rep.log.end {
+				followerState.OnFetch(now, followerState.LogEnd, rep.log.end, followerState.BrokerEpoch)
 			}
-			s.expand(now, r, follower.index)
+			s.maybeExpandISR(now, r, follower.index)
 		}
 	}
-	thread.outOfISR = outside
+	thread.outOfISRCount = outOfISR
 }
 
-// onISRCheck is the lag rule's raster: half of replica.lag.time.max.ms
-// (ReplicaManager.startup, "isr-expiration").
+// onISRCheck proposes removing lagging followers from the ISRs that a broker leads. It runs every
+// replica.lag.time.max.ms / 2 (ReplicaManager.startup, "isr-expiration").
 func (s *servers) onISRCheck(now sim.Time, b nodeID) {
-	lag := s.plan.cluster.Config.ReplicaLagTimeMax
-	for _, r := range s.cluster.hosts[b] {
+	maxLag := s.topology.cluster.Config.ReplicaLagTimeMax
+	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
 		if rep.role != roleLeader {
 			continue
 		}
-		s.beforeAppend(rep) // settle who has everything
-		out := rep.leader.OutOfSync(now, rep.log.end, lag)
-		if out != 0 {
-			s.propose(now, r, rep.leader.ISR.Committed&^out)
-		} else if !rep.leader.ISR.InFlight {
-			s.cluster.noteInSync(rep)
+		s.refreshCaughtUpFollowers(rep) // so that idle followers do not appear to lag
+		outOfSync := rep.leaderState.OutOfSyncReplicas(now, rep.log.end, maxLag)
+		if outOfSync != 0 {
+			s.proposeISR(now, r, rep.leaderState.ISR.Committed&^outOfSync)
+		} else if !rep.leaderState.ISR.InFlight {
+			s.cluster.trackISRInSync(rep)
 		}
 	}
-	s.engine.Schedule(now.Add(lag/2), evISRCheck, b, int64(s.net.processes[b].inc))
+	s.engine.Schedule(now.Add(maxLag/2), evISRCheck, b, int64(s.net.processes[b].incarnation))
 }
 
-// propose asks the controller for another ISR (AlterPartitionManager.submit):
-// one request a broker is in flight, and all partitions that have something to
-// ask by then go into the next one.
-func (s *servers) propose(now sim.Time, r replicaID, isr kafka.ReplicaSet) {
+// proposeISR submits an ISR change to the controller (AlterPartitionManager.submit). Each broker
+// has at most one request in flight, and proposals made in the meantime go into the next one.
+func (s *servers) proposeISR(now sim.Time, r replicaID, isr kafka.ReplicaSet) {
 	rep := &s.cluster.replicas[r]
-	rep.leader.Propose(isr)
-	s.cluster.noteProposed(now, rep)
-	s.submitAlter(now, r)
+	rep.leaderState.Propose(isr)
+	s.cluster.trackISRProposal(now, rep)
+	s.queueAlterPartition(now, r)
 }
 
-// submitAlter queues a leader's request for another ISR.
-func (s *servers) submitAlter(now sim.Time, r replicaID) {
+// queueAlterPartition adds a leader's ISR proposal to its broker's next AlterPartition request.
+func (s *servers) queueAlterPartition(now sim.Time, r replicaID) {
 	rep := &s.cluster.replicas[r]
-	if rep.alter {
+	if rep.alterQueued {
 		return
 	}
-	rep.alter = true
-	q := &s.net.brokers[rep.broker].alters
+	rep.alterQueued = true
+	q := &s.net.brokers[rep.broker].alterQueue
 	q.proposals = append(q.proposals, r)
 	if !q.inFlight {
-		// Everything of this instant goes into one request.
-		s.planAlter(now.Add(alterHandOver), rep.broker)
+		// The short delay lets all proposals of this instant share one request.
+		s.scheduleAlterPartition(now.Add(alterPartitionHandoffDelay), rep.broker)
 	}
 }
 
-// alterHandOver is the hand-over from a request thread to the controller
-// channel's; tens of microseconds, and nothing depends on its size.
-const alterHandOver = 50 * time.Microsecond
+// alterPartitionHandoffDelay is the time to hand a proposal from a request thread to the controller
+// channel's thread. It is tens of microseconds, and results do not depend on the exact value.
+const alterPartitionHandoffDelay = 50 * time.Microsecond
 
-// onAlterReply takes the controller's answer to one proposal
+// onISRProposalResult handles the controller's response to one partition's ISR proposal
 // (Partition.handleAlterPartitionUpdate, handleAlterPartitionError).
-func (s *servers) onAlterReply(now sim.Time, r replicaID, p *part) {
+func (s *servers) onISRProposalResult(now sim.Time, r replicaID, p *partitionData) {
 	rep := &s.cluster.replicas[r]
-	if rep.role != roleLeader || rep.epoch != p.lastEpoch {
+	if rep.role != roleLeader || rep.leaderEpoch != p.lastEpoch {
 		return
 	}
-	l := &rep.leader
+	l := &rep.leaderState
 	sent := replication.Proposal{ISR: kafka.ReplicaSet(p.hw), PartitionEpoch: kafka.PartitionEpoch(p.position)}
-	switch controller.AlterError(p.code) { //nolint:exhaustive // the others leave the proposal pending until metadata arrives
+	switch controller.AlterError(p.errorCode) { //nolint:exhaustive // the others leave the proposal pending until metadata arrives
 	case controller.AlterOK:
-		if l.Granted(sent, kafka.ReplicaSet(p.from), kafka.PartitionEpoch(p.to)) {
-			s.isrChanged(now, r)
+		if l.OnProposalAccepted(sent, kafka.ReplicaSet(p.from), kafka.PartitionEpoch(p.to)) {
+			s.onISRChanged(now, r)
 		}
 	case controller.AlterIneligibleReplica:
-		if l.Rejected(sent) {
-			s.lookAgain(rep)
+		if l.OnProposalRejected(sent) {
+			s.requestISRRecheck(rep)
 		}
 	case controller.AlterNotController:
-		if l.Awaits(sent) {
-			s.submitAlter(now, r)
+		if l.IsAwaiting(sent) {
+			s.queueAlterPartition(now, r)
 		}
 	}
 }
 
-// lookAgain makes the fetchers of a partition's followers look for members to
-// propose at their next fetch.
-func (s *servers) lookAgain(rep *replica) {
-	base := s.plan.partitions[rep.partition].replica
-	for i := range rep.leader.Followers {
-		if f := s.cluster.replicas[base+i].fetcher; f >= 0 && !rep.leader.ISR.Committed.Has(kafka.ReplicaIndex(i)) {
-			s.net.fetchers[f].outOfISR++
+// requestISRRecheck makes the leader reconsider each follower outside the ISR at that follower's
+// next fetch.
+func (s *servers) requestISRRecheck(rep *replica) {
+	base := s.topology.partitions[rep.partition].firstReplica
+	for i := range rep.leaderState.Followers {
+		if f := s.cluster.replicas[base+i].fetcher; f >= 0 && !rep.leaderState.ISR.Committed.Has(kafka.ReplicaIndex(i)) {
+			s.net.fetchers[f].outOfISRCount++
 		}
 	}
 }
 
-// isrChanged lets the HW follow a newly committed ISR.
-func (s *servers) isrChanged(now sim.Time, r replicaID) {
-	s.moveHW(now, r)
-	s.lookAgain(&s.cluster.replicas[r])
+// onISRChanged updates the high watermark after an ISR change has been committed.
+func (s *servers) onISRChanged(now sim.Time, r replicaID) {
+	s.advanceHighWatermark(now, r)
+	s.requestISRRecheck(&s.cluster.replicas[r])
 }
 
-// learnPartition makes a partition's registration what a broker tells clients, and reports
-// whether it did: not if the broker knows a newer one.
-func (s *servers) learnPartition(b nodeID, p kafka.PartitionID, state *kafka.PartitionState) bool {
-	known := s.cluster.known(b, p)
+// updatePartitionMetadata stores a partition's state in the metadata that broker b serves to
+// clients. It returns false if the broker already has a newer state.
+func (s *servers) updatePartitionMetadata(b nodeID, p kafka.PartitionID, state *kafka.PartitionState) bool {
+	known := s.cluster.partitionStateOn(b, p)
 	if state.PartitionEpoch < known.PartitionEpoch {
 		return false
 	}
 	*known = *state
-	s.cluster.views[int(b)*len(s.plan.topics)+s.plan.partitions[p].topic] = nil
+	s.cluster.metadataCache[int(b)*len(s.topology.topics)+s.topology.partitions[p].topic] = nil
 	return true
 }
 
-// applyPartition is a broker taking over a partition's new registration
-// (ReplicaManager.applyDelta: makeLeader, makeFollower).
-func (s *servers) applyPartition(now sim.Time, b nodeID, p kafka.PartitionID, state *kafka.PartitionState) {
-	if !s.learnPartition(b, p, state) {
-		return // a catch-up has brought newer ones
+// applyPartitionState applies a partition's new state on broker b, making its replica a leader or
+// follower (ReplicaManager.applyDelta: makeLeader, makeFollower).
+func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionID, state *kafka.PartitionState) {
+	if !s.updatePartitionMetadata(b, p, state) {
+		return // a metadata catch-up has already applied a newer state
 	}
 	r := s.cluster.replicaOn(p, int(b))
 	if r < 0 {
@@ -229,133 +228,134 @@ func (s *servers) applyPartition(now sim.Time, b nodeID, p kafka.PartitionID, st
 	}
 	s.cluster.closeLossWindows(now, r, state.LeaderEpoch)
 	rep := &s.cluster.replicas[r]
-	leads := state.Leader == rep.index
+	isLeader := state.Leader == rep.index
 	switch {
 	case state.Absent.Has(rep.index):
-		s.dropReplica(now, r, state)
-	case leads && rep.role == roleLeader && rep.epoch == state.LeaderEpoch:
-		rep.leader.MinISR = s.effectiveMinISR(b, p)
-		if rep.leader.Committed(state.ISR, state.PartitionEpoch) {
-			s.isrChanged(now, r)
+		s.deleteReplica(now, r, state)
+	case isLeader && rep.role == roleLeader && rep.leaderEpoch == state.LeaderEpoch:
+		rep.leaderState.MinISR = s.effectiveMinISR(b, p)
+		if rep.leaderState.OnMetadataISR(state.ISR, state.PartitionEpoch) {
+			s.onISRChanged(now, r)
 		}
-	case leads && state.LeaderEpoch > rep.epoch:
+	case isLeader && state.LeaderEpoch > rep.leaderEpoch:
 		s.becomeLeader(now, r, state)
-	case !leads && (state.LeaderEpoch > rep.epoch || rep.role == roleNone):
+	case !isLeader && (state.LeaderEpoch > rep.leaderEpoch || rep.role == roleNone):
 		s.becomeFollower(now, r, state)
 	}
-	if !leads && s.net.brokers[b].shutdown && (state.Leader == kafka.NoReplica || !state.ISR.Has(rep.index)) {
-		// A broker that shuts down stops replicating what has let it go
-		// (ReplicaManager.applyLocalFollowersDelta, partitionsToStopFetching).
+	if !isLeader && s.net.brokers[b].wantsShutdown && (state.Leader == kafka.NoReplica || !state.ISR.Has(rep.index)) {
+		// A broker that is shutting down stops fetching partitions that have no leader or whose ISR
+		// it has left (ReplicaManager.applyLocalFollowersDelta, partitionsToStopFetching).
 		s.removeFromFetcher(now, r)
 	}
 }
 
-// effectiveMinISR is the effective min ISR of a partition as a broker knows it
-// (Partition.effectiveMinIsr): the controllers may have changed it already.
+// effectiveMinISR returns a partition's effective min ISR according to the metadata of broker b,
+// which may lag behind the controller's (Partition.effectiveMinIsr).
 func (s *servers) effectiveMinISR(b nodeID, p kafka.PartitionID) int {
-	return scenario.EffectiveMinISR(s.cluster.minISR[int(b)*len(s.plan.topics)+s.plan.partitions[p].topic], len(s.cluster.assigned[p])-s.cluster.known(b, p).Absent.Len())
+	return scenario.EffectiveMinISR(s.cluster.minISR[int(b)*len(s.topology.topics)+s.topology.partitions[p].topic], len(s.cluster.assignments[p])-s.cluster.partitionStateOn(b, p).Absent.Len())
 }
 
-// applyMinISR is a broker taking over another min.insync.replicas of a topic. What
-// waits for a commit that is possible now still waits until something is appended or
-// fetched: no high watermark moves for it (TopicConfigHandler.processConfigChanges).
+// applyMinISR applies a topic's new min.insync.replicas on broker b. The change does not advance
+// any high watermark, so delayed produce requests keep waiting until the next append or fetch
+// (TopicConfigHandler.processConfigChanges).
 func (s *servers) applyMinISR(b nodeID, topic, minISR int) {
-	s.cluster.minISR[int(b)*len(s.plan.topics)+topic] = minISR
-	for _, r := range s.cluster.hosts[b] {
-		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && s.plan.partitions[rep.partition].topic == topic {
-			rep.leader.MinISR = s.effectiveMinISR(b, rep.partition)
+	s.cluster.minISR[int(b)*len(s.topology.topics)+topic] = minISR
+	for _, r := range s.cluster.brokerReplicas[b] {
+		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && s.topology.partitions[rep.partition].topic == topic {
+			rep.leaderState.MinISR = s.effectiveMinISR(b, rep.partition)
 		}
 	}
 }
 
-// becomeLeader starts a leader epoch on a replica.
+// becomeLeader makes replica r the leader in a new leader epoch.
 func (s *servers) becomeLeader(now sim.Time, r replicaID, state *kafka.PartitionState) {
 	rep := &s.cluster.replicas[r]
 	s.removeFromFetcher(now, r)
-	led := rep.role == roleLeader
-	rep.role, rep.epoch = roleLeader, state.LeaderEpoch
-	s.tellRole(now, r)
-	s.cluster.checkLeader(rep)
+	wasLeader := rep.role == roleLeader
+	rep.role, rep.leaderEpoch = roleLeader, state.LeaderEpoch
+	s.recordRoleChange(now, r)
+	s.cluster.checkSingleLeaderPerEpoch(rep)
 	rep.log.epochs.Assign(state.LeaderEpoch, rep.log.end)
-	rep.leader.HW = rep.hw
-	rep.leader.MinISR = s.effectiveMinISR(rep.broker, rep.partition)
-	rep.leader.Become(now, rep.index, *state, rep.log.end, !led)
-	s.remember(rep)
-	s.moveHW(now, r)
-	s.coordinatorElected(now, rep)
+	rep.leaderState.HW = rep.hw
+	rep.leaderState.MinISR = s.effectiveMinISR(rep.broker, rep.partition)
+	rep.leaderState.StartEpoch(now, rep.index, *state, rep.log.end, !wasLeader)
+	s.rebuildProducerState(rep)
+	s.advanceHighWatermark(now, r)
+	s.onCoordinatorElected(now, rep)
 }
 
-// becomeFollower makes a replica follow the registered leader, if there is one.
+// becomeFollower makes replica r a follower and starts fetching from the leader, if there is one.
 func (s *servers) becomeFollower(now sim.Time, r replicaID, state *kafka.PartitionState) {
 	rep := &s.cluster.replicas[r]
-	led := rep.role == roleLeader
-	rep.role, rep.epoch = roleFollower, state.LeaderEpoch
-	s.tellRole(now, r)
-	if led {
-		s.failWaits(now, rep)
-		s.resigned = append(s.resigned, r) // failConsumers follows
-		s.coordinatorResigned(now, rep)
+	wasLeader := rep.role == roleLeader
+	rep.role, rep.leaderEpoch = roleFollower, state.LeaderEpoch
+	s.recordRoleChange(now, r)
+	if wasLeader {
+		s.failProduceWaits(now, rep)
+		s.resignedLeaders = append(s.resignedLeaders, r) // handled later by failConsumerFetches
+		s.onCoordinatorResigned(now, rep)
 	}
 	if state.Leader == kafka.NoReplica {
 		s.removeFromFetcher(now, r)
 		return
 	}
-	s.addToFetcher(now, r, nodeID(s.cluster.assigned[rep.partition][state.Leader])-1)
+	s.addToFetcher(now, r, nodeID(s.cluster.assignments[rep.partition][state.Leader])-1)
 }
 
-// dropReplica deletes a replica that a reassignment has taken from its broker (ReplicaManager.applyDelta, stopPartitions).
-func (s *servers) dropReplica(now sim.Time, r replicaID, state *kafka.PartitionState) {
+// deleteReplica deletes a replica that a reassignment has removed from its broker
+// (ReplicaManager.applyDelta, stopPartitions).
+func (s *servers) deleteReplica(now sim.Time, r replicaID, state *kafka.PartitionState) {
 	rep := &s.cluster.replicas[r]
 	if rep.role != roleNone {
 		s.becomeFollower(now, r, state)
 		s.removeFromFetcher(now, r)
 	}
-	rep.log.files.obsolete += rep.log.bytes
-	rep.log.files.deleteObsolete(now, s.plan.cluster.Config.ReplicaDeleteDelay, int64(s.net.processes[rep.broker].inc))
+	rep.log.deletedFiles.obsoleteBytes += rep.log.bytes
+	rep.log.deletedFiles.deleteObsolete(now, s.topology.cluster.Config.ReplicaDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
 	rep.log.reset(0, 0)
-	rep.role, rep.epoch, rep.hw, rep.checkpoint = roleNone, state.LeaderEpoch, 0, 0
+	rep.role, rep.leaderEpoch, rep.hw, rep.checkpointedHW = roleNone, state.LeaderEpoch, 0, 0
 }
 
-// truncate cuts a replica's log at an offset and accounts for what is gone. The
-// position is the leader's of that offset, for a log that is left without a batch.
-func (s *servers) truncate(r replicaID, to kafka.Offset, position int64) {
+// truncateReplica truncates a replica's log to an offset and adjusts its size and high watermark.
+// position is the leader's log position for that offset, which is needed if the log becomes empty.
+func (s *servers) truncateReplica(r replicaID, to kafka.Offset, position int64) {
 	rep := &s.cluster.replicas[r]
 	end := rep.log.end
-	gone := rep.log.truncate(to, position)
-	s.tellCut(r, end, eventlog.Truncated)
-	for _, e := range gone {
-		rep.log.shrink(int64(s.cluster.batches[e.batch].bytes))
+	removed := rep.log.truncate(to, position)
+	s.recordTruncation(r, end, eventlog.DivergedFromLeader)
+	for _, e := range removed {
+		rep.log.subtractBytes(int64(s.cluster.batches[e.batch].bytes))
 	}
 	rep.hw = min(rep.hw, rep.log.end)
 }
 
-// outOfRange is a follower whose position its leader, with a log of
-// [leaderStart, leaderEnd), does not have (AbstractFetcherThread,
-// fetchOffsetAndTruncate). Kafka asks the leader for both offsets, one after the
-// other; here they come with the refusal, a round trip or two earlier.
-func (s *servers) outOfRange(r replicaID, leaderStart, leaderEnd kafka.Offset, position int64) {
+// onFollowerOutOfRange truncates or resets a follower whose fetch offset is outside the leader's
+// log [leaderStart, leaderEnd) (AbstractFetcherThread, fetchOffsetAndTruncate). Kafka requests the
+// two offsets separately. Here they arrive with the error, one or two round trips earlier.
+func (s *servers) onFollowerOutOfRange(r replicaID, leaderStart, leaderEnd kafka.Offset, position int64) {
 	rep := &s.cluster.replicas[r]
 	switch {
 	case leaderEnd < rep.log.end:
-		s.truncate(r, leaderEnd, position)
+		s.truncateReplica(r, leaderEnd, position)
 	case leaderStart > rep.log.end:
-		rep.log.files.obsolete += rep.log.bytes
-		delay := s.topicConfig[s.plan.partitions[rep.partition].topic].FileDeleteDelay // LocalLog.truncateFullyAndStartAt
-		rep.log.files.deleteObsolete(s.engine.Now(), delay, int64(s.net.processes[rep.broker].inc))
+		rep.log.deletedFiles.obsoleteBytes += rep.log.bytes
+		delay := s.topicConfig[s.topology.partitions[rep.partition].topic].FileDeleteDelay // as in LocalLog.truncateFullyAndStartAt
+		rep.log.deletedFiles.deleteObsolete(s.engine.Now(), delay, int64(s.net.processes[rep.broker].incarnation))
 		rep.log.reset(leaderStart, position)
 		rep.hw = leaderStart
 	}
 }
 
-// fetchEpoch is the broker epoch that a follower's process puts into a fetch.
-func (s *servers) fetchEpoch(thread *fetcher) kafka.BrokerEpoch {
+// followerBrokerEpoch returns the broker epoch that a follower sends in its fetch requests.
+func (s *servers) followerBrokerEpoch(thread *fetcher) kafka.BrokerEpoch {
 	return s.net.brokers[thread.follower].epoch
 }
 
-// planAlter makes a broker send its ISR proposals at an instant, once.
-func (s *servers) planAlter(at sim.Time, b nodeID) {
-	if q := &s.net.brokers[b].alters; !q.planned {
-		q.planned = true
-		s.engine.Schedule(at, evAlterSend, b, int64(s.net.processes[b].inc))
+// scheduleAlterPartition schedules the sending of a broker's ISR proposals, unless it is already
+// scheduled.
+func (s *servers) scheduleAlterPartition(at sim.Time, b nodeID) {
+	if q := &s.net.brokers[b].alterQueue; !q.sendScheduled {
+		q.sendScheduled = true
+		s.engine.Schedule(at, evSendAlterPartition, b, int64(s.net.processes[b].incarnation))
 	}
 }

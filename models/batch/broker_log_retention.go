@@ -8,103 +8,105 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// leastCheck is between two rounds of a broker through its logs: more often they cost, and change nothing for anybody.
-const leastCheck = 100 * time.Millisecond
+// minLogTaskInterval is the shortest simulated interval of a broker's periodic passes over its
+// logs. More frequent passes would cost time without changing the results.
+const minLogTaskInterval = 100 * time.Millisecond
 
-// scheduleRetention plans a broker's next look at old segments
-// (log.retention.check.interval.ms), if any topic has a limit.
+// scheduleRetention schedules a broker's next retention check (log.retention.check.interval.ms) if
+// any topic has a retention limit.
 func (s *servers) scheduleRetention(now sim.Time, b nodeID) {
 	for t := range s.topicConfig {
 		if c := &s.topicConfig[t]; c.RetentionTime != scenario.Forever || c.RetentionBytes != scenario.Unbounded {
 			at := now
 			if s.engine.Now() == now {
-				at = now.Add(max(s.plan.cluster.Config.RetentionCheckInterval, leastCheck))
+				at = now.Add(max(s.topology.cluster.Config.RetentionCheckInterval, minLogTaskInterval))
 			}
-			s.engine.Schedule(at, evRetention, b, int64(s.net.processes[b].inc))
+			s.engine.Schedule(at, evRetention, b, int64(s.net.processes[b].incarnation))
 			return
 		}
 	}
 }
 
-// onRetention deletes the segments of a broker's logs that are too old or too
-// much (LogManager.cleanupLogs, UnifiedLog.deleteOldSegments). Followers do so by
-// themselves, and by their leader's log start.
-func (s *servers) onRetention(now sim.Time, b nodeID) {
-	for _, r := range s.cluster.hosts[b] {
+// onRetentionCheck deletes the segments of a broker's logs that exceed the time or size limit
+// (LogManager.cleanupLogs, UnifiedLog.deleteOldSegments). Followers apply retention independently,
+// and also follow their leader's log start offset.
+func (s *servers) onRetentionCheck(now sim.Time, b nodeID) {
+	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
-		topic := s.plan.partitions[rep.partition].topic
-		if !s.plan.topics[topic].internal {
-			s.retain(now, rep, &s.topicConfig[topic])
-			rep.log.files.deleteObsolete(now, s.topicConfig[topic].FileDeleteDelay, int64(s.net.processes[b].inc))
+		topic := s.topology.partitions[rep.partition].topic
+		if !s.topology.topics[topic].internal {
+			s.deleteOldSegments(now, rep, &s.topicConfig[topic])
+			rep.log.deletedFiles.deleteObsolete(now, s.topicConfig[topic].FileDeleteDelay, int64(s.net.processes[b].incarnation))
 		}
 	}
 	s.scheduleRetention(now, b)
 }
 
-// retain removes whole segments from the front of a log that lie below the high
-// watermark; the active one too, whose place a new one takes, so that a topic that has
-// been silent for longer than its retention time is left empty
-// (UnifiedLog.deletableSegments, deleteSegments). retention.bytes spares it unless it is
-// 0: what would be left must still be as large.
-func (s *servers) retain(now sim.Time, rep *replica, config *scenario.TopicConfig) {
-	goes := func(bytes int64, newest sim.Time) bool {
-		old := config.RetentionTime != scenario.Forever && now.Sub(newest) > config.RetentionTime
-		large := config.RetentionBytes != scenario.Unbounded && rep.log.bytes-bytes >= config.RetentionBytes
-		return old || large
+// deleteOldSegments deletes expired segments below the high watermark from the front of a log. That
+// includes the active segment, which is replaced by a new one, so a topic that is idle for longer
+// than its retention time ends up empty (UnifiedLog.deletableSegments, deleteSegments).
+// retention.bytes deletes the active segment only if it is 0, because the remaining log must still
+// reach the limit.
+func (s *servers) deleteOldSegments(now sim.Time, rep *replica, config *scenario.TopicConfig) {
+	isDeletable := func(bytes int64, newest sim.Time) bool {
+		tooOld := config.RetentionTime != scenario.Forever && now.Sub(newest) > config.RetentionTime
+		tooLarge := config.RetentionBytes != scenario.Unbounded && rep.log.bytes-bytes >= config.RetentionBytes
+		return tooOld || tooLarge
 	}
-	// Where the first batch stays its segment does, and need not be measured.
-	for len(rep.log.entries) > 0 && goes(0, s.madeAt(&s.cluster.batches[rep.log.entries[0].batch])) {
-		n, bytes, newest := s.firstSegment(rep, config)
-		if n == 0 || !goes(bytes, newest) {
+	// If the first batch must be kept, so must its segment, which then need not be measured.
+	for len(rep.log.entries) > 0 && isDeletable(0, s.maxTimestamp(&s.cluster.batches[rep.log.entries[0].batch])) {
+		n, bytes, newest := s.oldestSegment(rep, config)
+		if n == 0 || !isDeletable(bytes, newest) {
 			return
 		}
-		s.retire(rep, n, bytes)
+		s.deleteOldestBatches(rep, n, bytes)
 	}
 }
 
-// retire deletes the first n batches of a log. A follower may do so before its
-// leader, and lead soon after. Their files stay on the disk until deleteObsolete.
-func (s *servers) retire(rep *replica, n int, bytes int64) {
+// deleteOldestBatches removes the first n batches of a log and marks them as deleted by retention.
+// A follower can do this before its leader and be elected soon afterwards. The files stay on disk
+// until deleteObsolete.
+func (s *servers) deleteOldestBatches(rep *replica, n int, bytes int64) {
 	for _, e := range rep.log.entries[:n] {
-		s.cluster.batches[e.batch].retired = true
+		s.cluster.batches[e.batch].deletedByRetention = true
 	}
 	start := rep.log.start
 	rep.log.removeFront(n, bytes)
-	rep.log.files.obsolete += bytes
-	s.tellRemoval(rep, start)
+	rep.log.deletedFiles.obsoleteBytes += bytes
+	s.recordRetentionDelete(rep, start)
 }
 
-// raiseStart lets a follower's log begin where its leader's does
+// advanceLogStart raises a follower's log start offset to that of its leader
 // (ReplicaFetcherThread.processPartitionData, maybeIncrementLogStartOffset).
-func (s *servers) raiseStart(rep *replica, start kafka.Offset) {
+func (s *servers) advanceLogStart(rep *replica, start kafka.Offset) {
 	n, bytes := 0, int64(0)
-	for n < len(rep.log.entries) && rep.log.next(rep.log.first+int64(n)) <= start {
+	for n < len(rep.log.entries) && rep.log.offsetAfter(rep.log.firstPosition+int64(n)) <= start {
 		bytes += int64(s.cluster.batches[rep.log.entries[n].batch].bytes)
 		n++
 	}
-	s.retire(rep, n, bytes)
+	s.deleteOldestBatches(rep, n, bytes)
 }
 
-// firstSegment measures the oldest segment of a log: its batches, its bytes and
-// its newest record; no batches if the log is empty or the segment ends above the high
-// watermark. A segment ends when the next batch would exceed segment.bytes, or when its
-// first batch is segment.ms old, and the active one with the log.
-func (s *servers) firstSegment(rep *replica, config *scenario.TopicConfig) (n int, bytes int64, newest sim.Time) {
-	var began sim.Time
+// oldestSegment returns the number of batches, the size and the newest timestamp of a log's oldest
+// segment. n is 0 if the log is empty or the segment extends above the high watermark. A segment
+// ends when the next batch would exceed segment.bytes or its first batch is segment.ms old. The
+// active segment ends at the log end.
+func (s *servers) oldestSegment(rep *replica, config *scenario.TopicConfig) (n int, bytes int64, newest sim.Time) {
+	var segmentStart sim.Time
 	for i, e := range rep.log.entries {
 		b := &s.cluster.batches[e.batch]
-		if e.base > rep.hw {
+		if e.baseOffset > rep.hw {
 			return 0, 0, 0
 		}
-		made := s.madeAt(b)
+		timestamp := s.maxTimestamp(b)
 		if i == 0 {
-			began = made
+			segmentStart = timestamp
 		}
-		if i > 0 && ends(config, bytes, began, b, made) {
+		if i > 0 && shouldRoll(config, bytes, segmentStart, b, timestamp) {
 			return i, bytes, newest
 		}
 		bytes += int64(b.bytes)
-		newest = max(newest, made)
+		newest = max(newest, timestamp)
 	}
 	if rep.log.end > rep.hw {
 		return 0, 0, 0
@@ -112,48 +114,49 @@ func (s *servers) firstSegment(rep *replica, config *scenario.TopicConfig) (n in
 	return len(rep.log.entries), bytes, newest
 }
 
-// madeAt is when the newest record of a batch was made; those of commits do not tell.
-func (s *servers) madeAt(b *batchState) sim.Time {
-	if b.last < 0 {
+// maxTimestamp returns the creation time of a batch's newest record, or 0 for a batch written by a
+// group coordinator.
+func (s *servers) maxTimestamp(b *batchState) sim.Time {
+	if b.lastRecord < 0 {
 		return 0
 	}
-	return s.cluster.records[b.last].at
+	return s.cluster.records[b.lastRecord].createdAt
 }
 
-// ends says whether a segment of bytes that began at began ends before a batch whose
-// newest record was made at made (LogSegment.shouldRoll).
-func ends(config *scenario.TopicConfig, bytes int64, began sim.Time, next *batchState, made sim.Time) bool {
+// shouldRoll reports whether a segment with the given size and start time must be rolled before
+// appending next, whose newest record has the given timestamp (LogSegment.shouldRoll).
+func shouldRoll(config *scenario.TopicConfig, bytes int64, segmentStart sim.Time, next *batchState, timestamp sim.Time) bool {
 	return bytes+int64(next.bytes) > int64(config.SegmentBytes) ||
-		config.SegmentTime != scenario.Forever && made.Sub(began) > config.SegmentTime
+		config.SegmentTime != scenario.Forever && timestamp.Sub(segmentStart) > config.SegmentTime
 }
 
-// rollIfDue begins another segment where a batch does not go into the active one. The old
-// one is flushed, by a thread that no append waits for (UnifiedLog.roll,
+// rollIfDue starts a new segment if the next batch does not belong in the active one. The old
+// segment is flushed in the background, so the append does not wait (UnifiedLog.roll,
 // flushUptoOffsetExclusive).
 func (s *servers) rollIfDue(now sim.Time, rep *replica, next *batchState) {
 	log := &rep.log
-	made := s.madeAt(next)
-	if log.segment > 0 {
-		if !ends(&s.topicConfig[s.plan.partitions[rep.partition].topic], log.segment, log.began, next, made) {
+	timestamp := s.maxTimestamp(next)
+	if log.activeSegmentBytes > 0 {
+		if !shouldRoll(&s.topicConfig[s.topology.partitions[rep.partition].topic], log.activeSegmentBytes, log.activeSegmentStart, next, timestamp) {
 			return
 		}
-		s.flush(now, rep)
+		s.flushLog(now, rep)
 	}
-	log.segment, log.began = 0, made
+	log.activeSegmentBytes, log.activeSegmentStart = 0, timestamp
 }
 
-// flush syncs what a log has taken since its last flush, and returns when that is done.
-// What the kernel has written back meanwhile costs nothing more. Bytes count as synced
-// when the flush begins: where an append waits for it, its records are acknowledged at
-// its end.
-func (s *servers) flush(at sim.Time, rep *replica) sim.Time {
+// flushLog syncs the data appended to a log since its last flush and returns when the sync
+// completes. Data that the kernel has already written back costs nothing. The data counts as
+// durable from the start of the flush; if an append waits for the flush, its records are
+// acknowledged only at the end.
+func (s *servers) flushLog(at sim.Time, rep *replica) sim.Time {
 	log := &rep.log
 	synced := int64(s.net.machines.host.SyncedUpTo(at, int(rep.broker)))
 	bytes := int64(0)
-	for i := len(log.entries) - 1; i >= 0 && log.entries[i].base >= log.flushed && log.entries[i].disk > synced; i-- {
+	for i := len(log.entries) - 1; i >= 0 && log.entries[i].baseOffset >= log.flushedOffset && log.entries[i].diskPosition > synced; i-- {
 		bytes += int64(s.cluster.batches[log.entries[i].batch].bytes)
 	}
-	log.flushed = log.end
+	log.flushedOffset = log.end
 	log.flushedAt = s.net.machines.Fsync(int(rep.broker), at, bytes)
 	return log.flushedAt
 }

@@ -7,31 +7,32 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// tooLarge says whether a topic refuses a batch for its size, header and all, after
-// compression. Followers copy whatever their leader has (UnifiedLog.
-// analyzeAndValidateRecords; appendAsFollower ignores the limit). A batch that has been
-// split may still come, sent before: the broker that refused it first would do so again.
-func (s *servers) tooLarge(b *batchState) bool {
-	topic := s.plan.partitions[b.partition].topic
-	return b.count == 0 || unit.Bytes(b.bytes) > s.topicConfig[topic].MaxMessageBytes
+// isTooLarge reports whether a batch exceeds its topic's max.message.bytes, counting the header and
+// after compression. Followers ignore the limit (UnifiedLog.analyzeAndValidateRecords,
+// appendAsFollower). A batch that the client has already split, and that is now empty, can still
+// arrive from an earlier send; it is rejected again.
+func (s *servers) isTooLarge(b *batchState) bool {
+	topic := s.topology.partitions[b.partition].topic
+	return b.recordCount == 0 || unit.Bytes(b.bytes) > s.topicConfig[topic].MaxMessageBytes
 }
 
-// maySplit says whether a broker may refuse a batch of several records for its size: one
-// that a Java client fills up to batch.size, or for the sake of a first record up to
-// max.request.size, before it compresses.
-func (p *plan) maySplit() bool {
+// maySplitBatches reports whether a broker could reject a multi-record batch as too large, which
+// makes the client split it. A Java producer fills a batch up to batch.size before compression, or
+// up to max.request.size for a large first record.
+func (p *topology) maySplitBatches() bool {
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
 		c := &pr.Config
-		if pr.Client == scenario.Java && max(c.BatchSize, c.MaxRequestSize) > p.smallestLimit(pr.Topic) {
+		if pr.Client == scenario.Java && max(c.BatchSize, c.MaxRequestSize) > p.lowestMaxMessageBytes(pr.Topic) {
 			return true
 		}
 	}
 	return false
 }
 
-// smallestLimit is the lowest max.message.bytes that a topic has in a run.
-func (p *plan) smallestLimit(topic int) unit.Bytes {
+// lowestMaxMessageBytes returns the lowest max.message.bytes that a topic has at any time during a
+// run.
+func (p *topology) lowestMaxMessageBytes(topic int) unit.Bytes {
 	config := p.spec.Topics[topic].Config
 	least := config.MaxMessageBytes
 	for i := range p.spec.Faults {
@@ -46,22 +47,23 @@ func (p *plan) smallestLimit(topic int) unit.Bytes {
 	return least
 }
 
-// keepSize remembers the size of a record that a client may have to split off.
-func (s *servers) keepSize(id recordID, size unit.Bytes) {
-	if !s.plan.splits {
+// storeRecordSize stores the size of a record if the scenario needs it for splitting batches or
+// forwarding records.
+func (s *servers) storeRecordSize(id recordID, size unit.Bytes) {
+	if !s.topology.keepsRecordSizes {
 		return
 	}
-	for len(s.cluster.sizes) < int(id) {
-		s.cluster.sizes = append(s.cluster.sizes, 0) // of one that no process took
+	for len(s.cluster.recordSizes) < int(id) {
+		s.cluster.recordSizes = append(s.cluster.recordSizes, 0) // a record that no running producer accepted
 	}
-	s.cluster.sizes = append(s.cluster.sizes, size)
+	s.cluster.recordSizes = append(s.cluster.recordSizes, size)
 }
 
-// recordsOf lists a batch's records for a client that has to split it.
+// recordsOf returns the records of a batch, for a client that has to split it.
 func (s *servers) recordsOf(b *batchState) []producer.Record {
-	out := make([]producer.Record, 0, b.count)
-	for id := b.first; id >= 0; id = s.cluster.records[id].next {
-		out = append(out, producer.Record{ID: int32(id), Size: s.cluster.sizes[id]})
+	out := make([]producer.Record, 0, b.recordCount)
+	for id := b.firstRecord; id >= 0; id = s.cluster.records[id].next {
+		out = append(out, producer.Record{ID: int32(id), Size: s.cluster.recordSizes[id]})
 	}
 	return out
 }

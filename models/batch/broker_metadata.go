@@ -7,110 +7,111 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// publish lets a broker's metadata fetch bring it a flush: the records, then the
-// next round with the new high watermark (KIP-1166), and the time to apply them,
-// which grows with the partitions that change and not with those that exist.
-func (s *servers) publish(now sim.Time, b nodeID, number int) {
+// publishMetadata schedules the delivery of a committed metadata batch to broker b. One fetch
+// brings the records and the next brings the new high watermark (KIP-1166). The time to apply the
+// batch grows with the number of changed partitions, not with the total.
+func (s *servers) publishMetadata(now sim.Time, b nodeID, batchIndex int) {
 	br := &s.net.brokers[b]
 	p := &s.net.processes[b]
-	if !p.up || !br.ready {
-		return // reads the whole log when it starts
+	if !p.up || !br.logsLoaded {
+		return // the broker reads the whole metadata log at startup
 	}
 	if p.paused {
-		br.stuckMeta = true
+		br.metadataStalled = true
 		return
 	}
-	if c := &s.cluster.control; !s.net.reachable(b, c.active) {
-		if !br.stuckMeta {
-			br.stuckMeta, br.stuckSince = true, now
+	if c := &s.cluster.controlPlane; !s.net.canReach(b, c.active) {
+		if !br.metadataStalled {
+			br.metadataStalled, br.metadataStalledAt = true, now
 		}
 		return
 	}
-	if br.stuckMeta {
-		return // its catch-up is under way
+	if br.metadataStalled {
+		return // a catch-up will deliver this batch
 	}
-	f := &s.cluster.control.flushes[number]
-	work := time.Duration(f.high-f.low) * perPartition
-	br.applyAt = max(now.Add(s.applyDelay(b)+work), br.applyAt)
-	s.engine.Schedule(br.applyAt, evMetaApply, b, int64(number))
+	f := &s.cluster.controlPlane.batches[batchIndex]
+	work := time.Duration(f.high-f.low) * applyTimePerPartition
+	br.metadataApplyAt = max(now.Add(s.drawMetadataDelay(b)+work), br.metadataApplyAt)
+	s.engine.Schedule(br.metadataApplyAt, evMetadataApply, b, int64(batchIndex))
 }
 
-// applyDelay draws how long a flush takes from its commit to a broker's metadata image.
-func (s *servers) applyDelay(b nodeID) time.Duration {
+// drawMetadataDelay draws the time from the commit of a metadata batch until it is in a broker's
+// metadata image.
+func (s *servers) drawMetadataDelay(b nodeID) time.Duration {
 	rounds := time.Duration(0)
 	for range 3 {
-		rounds += s.net.delayBetween(s.cluster.control.active, b, int32(b))
+		rounds += s.net.drawOneWayDelay(s.cluster.controlPlane.active, b, int32(b))
 	}
-	return rounds + s.net.machines.applyTime(int(b))
+	return rounds + s.net.machines.drawMetadataApplyTime(int(b))
 }
 
-// onMetaApply applies a flush: first the whole new image, by which the broker answers
-// clients, then what it has to do about it (BrokerMetadataPublisher.onMetadataUpdate,
-// metadataCache.setImage).
-func (s *servers) onMetaApply(now sim.Time, b nodeID, number int) {
+// onMetadataApply applies a metadata batch on a broker. It first updates the whole image that is
+// served to clients, and then applies the changes to the local replicas
+// (BrokerMetadataPublisher.onMetadataUpdate, metadataCache.setImage).
+func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
 	br := &s.net.brokers[b]
-	if !br.ready || br.stuckMeta {
+	if !br.logsLoaded || br.metadataStalled {
 		return
 	}
-	f := &s.cluster.control.flushes[number]
+	f := &s.cluster.controlPlane.batches[batchIndex]
 	for i := f.low; i < f.high; i++ {
-		change := &s.cluster.control.log[i]
+		change := &s.cluster.controlPlane.log[i]
 		switch change.Kind {
 		case kafka.PartitionChanged:
-			s.learnPartition(b, change.Partition, &change.State)
+			s.updatePartitionMetadata(b, change.Partition, &change.State)
 		case kafka.MinISRChanged:
-			s.applyMinISR(b, s.plan.partitions[change.Partition].topic, change.MinISR)
+			s.applyMinISR(b, s.topology.partitions[change.Partition].topic, change.MinISR)
 		case kafka.BrokerRegistered, kafka.BrokerFenced, kafka.BrokerUnfenced, kafka.BrokerInControlledShutdown:
-			applyPeer(&s.cluster.peers[int(b)*s.plan.brokers+int(change.Broker)-1], change)
+			applyBrokerChange(&s.cluster.brokerViews[int(b)*s.topology.brokerCount+int(change.Broker)-1], change)
 			if nodeID(change.Broker)-1 != b {
-				s.peerChanged(now, b, nodeID(change.Broker)-1)
+				s.onPeerChanged(now, b, nodeID(change.Broker)-1)
 			}
 		}
 	}
 	for i := f.low; i < f.high; i++ {
-		change := &s.cluster.control.log[i]
+		change := &s.cluster.controlPlane.log[i]
 		switch {
 		case change.Kind != kafka.PartitionChanged:
-		case f.brokers && s.cluster.replicaOn(change.Partition, int(b)) >= 0:
-			s.walkLater(now, b, int32(i), number)
+		case f.hasBrokerChanges && s.cluster.replicaOn(change.Partition, int(b)) >= 0:
+			s.enqueueLeaderChange(now, b, int32(i), batchIndex)
 		default:
-			s.applyPartition(now, b, change.Partition, &change.State)
+			s.applyPartitionState(now, b, change.Partition, &change.State)
 		}
 	}
-	br.applied = max(br.applied, f.offset)
-	s.failConsumers(now)
-	s.wakeFetchers(now)
+	br.appliedOffset = max(br.appliedOffset, f.offset)
+	s.failConsumerFetches(now)
+	s.completeReplicaFetches(now)
 }
 
-// peerChanged lets a leader look again at who may join its ISRs and whom its HW
-// waits for.
-func (s *servers) peerChanged(now sim.Time, b, peer nodeID) {
-	for _, r := range s.cluster.hosts[b] {
+// onPeerChanged rechecks ISR eligibility and the high watermark of the partitions that broker b
+// leads and that have a replica on peer.
+func (s *servers) onPeerChanged(now sim.Time, b, peer nodeID) {
+	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
 		if rep.role == roleLeader && s.cluster.replicaOn(rep.partition, int(peer)) >= 0 {
-			s.lookAgain(rep)
-			s.moveHW(now, r)
+			s.requestISRRecheck(rep)
+			s.advanceHighWatermark(now, r)
 		}
 	}
 }
 
-// catchUp applies the whole committed image to a broker: at its start, and when
-// it was frozen or cut off for a while.
-func (s *servers) catchUp(now sim.Time, b nodeID) {
+// catchUpMetadata applies the entire committed metadata image on a broker. It runs at startup and
+// after the broker was paused or partitioned from the controller.
+func (s *servers) catchUpMetadata(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	br.stuckMeta = false
-	copy(s.cluster.peers[int(b)*s.plan.brokers:(int(b)+1)*s.plan.brokers], s.cluster.control.peers)
-	copy(s.cluster.minISR[int(b)*len(s.plan.topics):], s.cluster.control.minISR)
-	for p := range s.cluster.control.image {
-		state := s.cluster.control.image[p]
-		s.applyPartition(now, b, kafka.PartitionID(p), &state)
+	br.metadataStalled = false
+	copy(s.cluster.brokerViews[int(b)*s.topology.brokerCount:(int(b)+1)*s.topology.brokerCount], s.cluster.controlPlane.brokers)
+	copy(s.cluster.minISR[int(b)*len(s.topology.topics):], s.cluster.controlPlane.minISR)
+	for p := range s.cluster.controlPlane.image {
+		state := s.cluster.controlPlane.image[p]
+		s.applyPartitionState(now, b, kafka.PartitionID(p), &state)
 	}
 	for peer := range s.net.brokers {
 		if nodeID(peer) != b {
-			s.peerChanged(now, b, nodeID(peer))
+			s.onPeerChanged(now, b, nodeID(peer))
 		}
 	}
-	br.applied = s.cluster.control.offset
-	s.failConsumers(now)
-	s.wakeFetchers(now)
+	br.appliedOffset = s.cluster.controlPlane.committedOffset
+	s.failConsumerFetches(now)
+	s.completeReplicaFetches(now)
 }

@@ -8,119 +8,121 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// TestBootHasItsPhases: a start asks for registration at two thirds of its time and
-// follows at 0.91 of it, each start draws its own, and a profile without a spread
-// gives all the same.
-func TestBootHasItsPhases(t *testing.T) {
+// TestStartupMilestonesAndRecoveryTime checks that a broker registers at two thirds of its startup
+// time and starts fetching at 0.91 of it, that each startup time is drawn independently, and that a
+// profile without variance gives a constant time.
+func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	const load = "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n"
-	s := act{duration: "2 s", producers: load}.set(t)
+	s := testScenario{duration: "2 s", producers: load}.newRunner(t)
 	s.run(0)
 	m := &s.runner.world.net.machines
 	h := m.host.Hardware(0)
-	var above float64
+	var aboveMedian float64
 	const n = 2000
 	for range n {
-		b := m.Boot(0, Recovery{})
-		within(t, "registration, of the start", float64(b.registers)/float64(b.settled), 0.66, 0.67)
-		within(t, "following, of the start", float64(b.follows)/float64(b.settled), 0.9, 0.92)
-		if b.settled > h.CleanLoad.Median {
-			above++
+		b := m.DrawStartup(0, LogRecovery{})
+		assertBetween(t, "registration, of the start", float64(b.register)/float64(b.complete), 0.66, 0.67)
+		assertBetween(t, "following, of the start", float64(b.beginFetching)/float64(b.complete), 0.9, 0.92)
+		if b.complete > h.CleanLoad.Median {
+			aboveMedian++
 		}
 	}
-	within(t, "share of starts above the median", above/n, 0.5-0.034, 0.5+0.034) // three standard errors
-	s = act{
+	assertBetween(t, "share of starts above the median", aboveMedian/n, 0.5-0.034, 0.5+0.034) // tolerance of three standard errors
+	s = testScenario{
 		cluster:  `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
 		duration: "2 s", producers: load,
-	}.set(t)
+	}.newRunner(t)
 	s.run(0)
 	m = &s.runner.world.net.machines
 	for range 3 {
-		if b := m.Boot(1, Recovery{}); b.settled != 2*time.Second {
-			t.Errorf("a start without a spread takes %v", b.settled)
+		if b := m.DrawStartup(1, LogRecovery{}); b.complete != 2*time.Second {
+			t.Errorf("a start without a spread takes %v", b.complete)
 		}
 	}
-	// 60 logs of a 600th of the start and 500 MB at 250 MB/s a thread.
-	logs, bytes := m.Boot(1, Recovery{Logs: 60, Threads: 2}), m.Boot(1, Recovery{Logs: 60, Bytes: 500 * unit.MB, Threads: 2})
-	within(t, "seconds of recovery of 60 empty logs", (logs.settled - 2*time.Second).Seconds(), 0.099, 0.101)
-	within(t, "seconds of recovery of 500 MB more", (bytes.settled - logs.settled).Seconds(), 0.999, 1.001)
-	within(t, "seconds until the registration of an unclean start", logs.registers.Seconds(), 1.333, 1.334)
+	// Each of the 60 logs takes 1/600 of the startup time, and each thread recovers 250 MB/s.
+	logs, bytes := m.DrawStartup(1, LogRecovery{LogCount: 60, Threads: 2}), m.DrawStartup(1, LogRecovery{LogCount: 60, Bytes: 500 * unit.MB, Threads: 2})
+	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.complete - 2*time.Second).Seconds(), 0.099, 0.101)
+	assertBetween(t, "seconds of recovery of 500 MB more", (bytes.complete - logs.complete).Seconds(), 0.999, 1.001)
+	assertBetween(t, "seconds until the registration of an unclean start", logs.register.Seconds(), 1.333, 1.334)
 }
 
-// TestUncleanStartChecksAllItsLogs: after SIGKILL a broker loads all its logs slowly,
-// those of __consumer_offsets that no group uses too, and after a stop in order none.
-func TestUncleanStartChecksAllItsLogs(t *testing.T) {
+// TestUncleanStartupRecoversAllLogs checks that a broker recovers all its logs after SIGKILL,
+// including unused __consumer_offsets partitions, and none after a clean shutdown.
+func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 	start := func(fault, consumers string) float64 {
-		s := act{
+		s := testScenario{
 			cluster:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
 			duration:  "30 s",
 			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 			consumers: consumers,
 			faults:    "  - {at: 3 s, kind: " + fault + ", target: broker 1, duration: 20 s}\n",
-		}.set(t)
-		began, settled := sim.Time(0), sim.Time(0)
-		s.watch(0, func(w *world, e *sim.Event) {
-			if br := &w.net.brokers[0]; e.At > at(20*time.Second) {
-				if began == 0 && br.life == lifeStarting {
-					began = e.At
+		}.newRunner(t)
+		startedAt, readyAt := sim.Time(0), sim.Time(0)
+		s.runWithHook(0, func(w *world, e *sim.Event) {
+			if br := &w.net.brokers[0]; e.At > simTime(20*time.Second) {
+				if startedAt == 0 && br.state == brokerStarting {
+					startedAt = e.At
 				}
-				if settled == 0 && began > 0 && br.settled {
-					settled = e.At
+				if readyAt == 0 && startedAt > 0 && br.readyToUnfence {
+					readyAt = e.At
 				}
 			}
 		})
-		return settled.Sub(began).Seconds()
+		return readyAt.Sub(startedAt).Seconds()
 	}
 	group := "  - {group: g, topics: [events], members: 1, protocol: eager, processing: {time: 0.5 ms}, client: java}\n"
-	within(t, "seconds of a clean start", start("broker_stop", group), 1.999, 2.01)
-	within(t, "seconds of an unclean start", start("broker_crash", ""), 2.001, 2.01)
-	// 50 partitions and one, with two threads; RF 3 of 3 brokers.
-	within(t, "seconds of an unclean start with a group", start("broker_crash", group), 2.084, 2.1)
+	assertBetween(t, "seconds of a clean start", start("broker_stop", group), 1.999, 2.01)
+	assertBetween(t, "seconds of an unclean start", start("broker_crash", ""), 2.001, 2.01)
+	// With replication factor 3 on three brokers, two threads recover 50 offsets partitions and one
+	// topic partition.
+	assertBetween(t, "seconds of an unclean start with a group", start("broker_crash", group), 2.084, 2.1)
 }
 
-// TestSignalTakesItsTime: the record of a controlled shutdown is made 10 ms to a second
-// after SIGTERM, four standard deviations of its law's logarithm to both sides and no
-// longer of one wake-up; leader.failover ends with its commit, an append linger later.
-func TestSignalTakesItsTime(t *testing.T) {
-	s := act{
+// TestControlledShutdownSignalDelay checks that the controlled shutdown record is written roughly
+// 10 ms to 1 s after SIGTERM (four standard deviations of the lognormal on either side), rather
+// than after a single thread wake-up. leader.failover ends when the record is committed, one append
+// linger later.
+func TestControlledShutdownSignalDelay(t *testing.T) {
+	s := testScenario{
 		duration:  "5 s",
 		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 		faults:    "  - {at: 2 s, kind: broker_stop, target: broker 1}\n",
-	}.set(t)
-	var above float64
+	}.newRunner(t)
+	var aboveMedian float64
 	const n = 60
 	for i := range n {
 		o := s.run(i)
-		failover, failed := o.most("leader.failover")
+		failover, failed := o.maxValue("leader.failover")
 		if !failed {
 			t.Fatal("the leader did not move")
 		}
-		took := time.Duration(failover) - 25*time.Millisecond // controller.quorum.append.linger.ms
-		within(t, "seconds from SIGTERM to the record", took.Seconds(), 0.003, 2)
-		if took > signalLaw(s.runner.world.net.machines.host.Hardware(0).CleanLoad.Median).Median {
-			above++
+		took := time.Duration(failover) - 25*time.Millisecond // subtract controller.quorum.append.linger.ms
+		assertBetween(t, "seconds from SIGTERM to the record", took.Seconds(), 0.003, 2)
+		if took > shutdownSignalLatency(s.runner.world.net.machines.host.Hardware(0).CleanLoad.Median).Median {
+			aboveMedian++
 		}
 	}
-	within(t, "share above the median", above/n, 0.5-0.2, 0.5+0.2) // three standard errors
+	assertBetween(t, "share above the median", aboveMedian/n, 0.5-0.2, 0.5+0.2) // tolerance of three standard errors
 }
 
-// TestProcessEndsAfterItsSockets: a broker that is to come back at once comes back when
-// its process has ended, 0.1 to 5 s after it has closed its sockets.
-func TestProcessEndsAfterItsSockets(t *testing.T) {
-	s := act{
+// TestRestartWaitsForOldProcessToExit checks that an immediate restart waits until the old process
+// has exited, which is about 0.1 to 5 s after it closes its sockets.
+func TestRestartWaitsForOldProcessToExit(t *testing.T) {
+	s := testScenario{
 		duration:  "20 s",
 		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
 		faults:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 10 ms}\n",
-	}.set(t)
-	for i := range few(20) {
-		var closed, began sim.Time
-		s.watch(i, func(w *world, e *sim.Event) {
+	}.newRunner(t)
+	for i := range scaledRuns(20) {
+		var closedAt, startedAt sim.Time
+		s.runWithHook(i, func(w *world, e *sim.Event) {
 			switch up := w.net.processes[0].up; {
-			case closed == 0 && e.At > at(2*time.Second) && !up:
-				closed = e.At
-			case closed > 0 && began == 0 && up:
-				began = e.At
+			case closedAt == 0 && e.At > simTime(2*time.Second) && !up:
+				closedAt = e.At
+			case closedAt > 0 && startedAt == 0 && up:
+				startedAt = e.At
 			}
 		})
-		within(t, "seconds from the sockets to the next process", began.Sub(closed).Seconds(), 0.05, 9)
+		assertBetween(t, "seconds from the sockets to the next process", startedAt.Sub(closedAt).Seconds(), 0.05, 9)
 	}
 }

@@ -9,59 +9,60 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// waitFor makes one part of an acks=all request wait until the HW reaches until.
-func (s *servers) waitFor(rep *replica, id msgID, i int32, until kafka.Offset, all bool) {
-	if !all || rep.leader.HW >= until {
+// awaitHighWatermark makes partition i of an acks=all request wait until the high watermark reaches
+// requiredHW. It does nothing for other acks settings.
+func (s *servers) awaitHighWatermark(rep *replica, id msgID, i int32, requiredHW kafka.Offset, acksAll bool) {
+	if !acksAll || rep.leaderState.HW >= requiredHW {
 		return
 	}
-	s.net.messages[id].open++
-	if n := len(rep.waits); n > rep.waiting && rep.waits[n-1].until > until {
-		// A duplicate of an earlier batch: keep the list in order.
+	s.net.messages[id].pendingParts++
+	if n := len(rep.produceWaits); n > rep.produceWaitHead && rep.produceWaits[n-1].requiredHW > requiredHW {
+		// A duplicate of an earlier batch waits for a lower offset, so insert it in order.
 		at := n
-		rep.waits = append(rep.waits, produceWait{})
-		for at > rep.waiting && rep.waits[at-1].until > until {
-			rep.waits[at] = rep.waits[at-1]
+		rep.produceWaits = append(rep.produceWaits, produceWait{})
+		for at > rep.produceWaitHead && rep.produceWaits[at-1].requiredHW > requiredHW {
+			rep.produceWaits[at] = rep.produceWaits[at-1]
 			at--
 		}
-		rep.waits[at] = produceWait{until, id, i}
+		rep.produceWaits[at] = produceWait{requiredHW, id, i}
 		return
 	}
-	rep.waits = append(rep.waits, produceWait{until, id, i})
+	rep.produceWaits = append(rep.produceWaits, produceWait{requiredHW, id, i})
 }
 
-// A ticket names a waiting request: the message may have been answered, and its
-// slot used again, by the time the ticket is looked at.
-type ticket struct {
-	message msgID
-	number  int64
-	expires sim.Time
+// A purgatoryEntry refers to a delayed request. Its ticket must match the message's, because the
+// request may have been answered and its slot reused since the entry was added.
+type purgatoryEntry struct {
+	message  msgID
+	ticket   int64
+	deadline sim.Time
 }
 
-// awaitProduce puts a request that waits for a commit under its timeout. A broker has one
-// timer, for the first that is due.
-func (s *servers) awaitProduce(now sim.Time, b int, id msgID) {
+// addToPurgatory registers the timeout of a request that is waiting for replication. Each broker
+// has a single timer, set to the earliest deadline.
+func (s *servers) addToPurgatory(now sim.Time, b int, id msgID) {
 	br := &s.net.brokers[b]
 	m := &s.net.messages[id]
-	s.net.tickets++
-	m.ticket = s.net.tickets
+	s.net.lastTicket++
+	m.ticket = s.net.lastTicket
 	if m.kind == msgProduce {
-		m.expires = now.Add(m.timeout)
+		m.deadline = now.Add(m.timeout)
 	}
-	s.dropAnswered(br)
+	s.purgeCompleted(br)
 	at := len(br.timeouts)
-	for at > br.timeoutHead && br.timeouts[at-1].expires > m.expires {
+	for at > br.timeoutHead && br.timeouts[at-1].deadline > m.deadline {
 		at--
 	}
-	br.timeouts = slices.Insert(br.timeouts, at, ticket{id, m.ticket, m.expires})
-	if m.expires < br.timeoutDue {
-		s.lookForTimeouts(m.expires, b)
+	br.timeouts = slices.Insert(br.timeouts, at, purgatoryEntry{id, m.ticket, m.deadline})
+	if m.deadline < br.nextTimeoutAt {
+		s.schedulePurgatoryTimer(m.deadline, b)
 	}
 }
 
-// dropAnswered leaves out the first tickets of requests that have their answer, as nearly all
-// do long before they are due.
-func (s *servers) dropAnswered(br *broker) {
-	for br.timeoutHead < len(br.timeouts) && s.net.messages[br.timeouts[br.timeoutHead].message].ticket != br.timeouts[br.timeoutHead].number {
+// purgeCompleted removes completed requests from the front of a broker's purgatory. Nearly all
+// requests complete long before their deadline.
+func (s *servers) purgeCompleted(br *broker) {
+	for br.timeoutHead < len(br.timeouts) && s.net.messages[br.timeouts[br.timeoutHead].message].ticket != br.timeouts[br.timeoutHead].ticket {
 		br.timeoutHead++
 	}
 	if br.timeoutHead == len(br.timeouts) {
@@ -72,34 +73,35 @@ func (s *servers) dropAnswered(br *broker) {
 	}
 }
 
-// lookForTimeouts sets a broker's timer.
-func (s *servers) lookForTimeouts(at sim.Time, b int) {
-	s.net.brokers[b].timeoutDue = at
-	s.engine.Schedule(at, evProduceTimeout, sim.Entity(b), int64(s.net.processes[b].inc))
+// schedulePurgatoryTimer sets the timer that expires a broker's delayed requests.
+func (s *servers) schedulePurgatoryTimer(at sim.Time, b int) {
+	s.net.brokers[b].nextTimeoutAt = at
+	s.engine.Schedule(at, evProduceTimeout, sim.Entity(b), int64(s.net.processes[b].incarnation))
 }
 
-// answer sends a completed request back, whatever its kind; not before its leader's own
-// append and flush are done, though followers may have been faster: only then does Kafka
-// begin to wait for them (ReplicaManager.appendRecords, DelayedProduce).
-func (s *servers) answer(id msgID, ready sim.Time) {
-	ready = max(ready, s.net.messages[id].written)
+// completeDelayedRequest sends the response to a request of any kind that was waiting for
+// replication. It is sent no earlier than the end of the leader's own append and flush, even if the
+// followers were faster, because Kafka starts waiting for them only then
+// (ReplicaManager.appendRecords, DelayedProduce).
+func (s *servers) completeDelayedRequest(id msgID, ready sim.Time) {
+	ready = max(ready, s.net.messages[id].appendedAt)
 	switch s.net.messages[id].kind { //nolint:exhaustive // no others wait
-	case msgCommit, msgStore:
-		s.answerCommit(id, ready)
+	case msgCommit, msgGroupRecord:
+		s.completeOffsetsWrite(id, ready)
 	case msgGroup:
-		s.answerHeartbeat(id, ready)
+		s.sendDelayedGroupResponse(id, ready)
 	default:
-		s.answerProduce(id, ready)
+		s.sendProduceResponse(id, ready)
 	}
 }
 
-// answerProduce sends a request's response at ready.
-func (s *servers) answerProduce(id msgID, ready sim.Time) {
+// sendProduceResponse sends the response to a produce request at ready.
+func (s *servers) sendProduceResponse(id msgID, ready sim.Time) {
 	m := &s.net.messages[id]
 	if scenario.Acks(m.acks) == scenario.AcksAll {
 		for i := range m.parts {
-			if p := &m.parts[i]; producer.ProduceError(p.code) == producer.ProduceOK {
-				s.cluster.noteConfirmed(p, p.epoch)
+			if p := &m.parts[i]; producer.ProduceError(p.errorCode) == producer.ProduceOK {
+				s.cluster.trackLastAckedBatch(p, p.leaderEpoch)
 			}
 		}
 	}
@@ -107,63 +109,64 @@ func (s *servers) answerProduce(id msgID, ready sim.Time) {
 	s.net.reply(id, msgProduceReply, 64+int64(len(m.parts))*16, ready)
 }
 
-// completeWaits answers the acks=all requests whose batches are committed now.
-// NOT_ENOUGH_REPLICAS_AFTER_APPEND is told when the HW got there although the
-// maximal ISR is too small (Partition.checkEnoughReplicasReachOffset).
-func (s *servers) completeWaits(now sim.Time, rep *replica) {
-	for rep.waiting < len(rep.waits) {
-		wait := rep.waits[rep.waiting]
-		if wait.until > rep.leader.HW {
+// completeProduceWaits responds to the acks=all requests whose batches are now committed. A
+// partition gets NOT_ENOUGH_REPLICAS_AFTER_APPEND if the high watermark reached its batch but the
+// maximal ISR is below min ISR (Partition.checkEnoughReplicasReachOffset).
+func (s *servers) completeProduceWaits(now sim.Time, rep *replica) {
+	for rep.produceWaitHead < len(rep.produceWaits) {
+		wait := rep.produceWaits[rep.produceWaitHead]
+		if wait.requiredHW > rep.leaderState.HW {
 			break
 		}
-		rep.waiting++
+		rep.produceWaitHead++
 		if wait.message == noMessage {
 			continue
 		}
 		m := &s.net.messages[wait.message]
-		if rep.leader.ISR.Maximal().Len() < rep.leader.MinISR {
-			m.parts[wait.part].code = uint8(producer.ProduceNotEnoughReplicasAfterAppend)
+		if rep.leaderState.ISR.Maximal().Len() < rep.leaderState.MinISR {
+			m.parts[wait.partIndex].errorCode = uint8(producer.ProduceNotEnoughReplicasAfterAppend)
 		}
-		m.open--
-		if m.open == 0 {
+		m.pendingParts--
+		if m.pendingParts == 0 {
 			m.ticket = 0
-			s.answer(wait.message, now)
+			s.completeDelayedRequest(wait.message, now)
 		}
 	}
-	if rep.waiting == len(rep.waits) {
-		rep.waits, rep.waiting = rep.waits[:0], 0
-	} else if rep.waiting > 256 && rep.waiting > len(rep.waits)/2 {
-		n := copy(rep.waits, rep.waits[rep.waiting:])
-		rep.waits, rep.waiting = rep.waits[:n], 0
+	if rep.produceWaitHead == len(rep.produceWaits) {
+		rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:0], 0
+	} else if rep.produceWaitHead > 256 && rep.produceWaitHead > len(rep.produceWaits)/2 {
+		n := copy(rep.produceWaits, rep.produceWaits[rep.produceWaitHead:])
+		rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:n], 0
 	}
 }
 
-// failWaits answers NOT_LEADER_OR_FOLLOWER to what waits on a partition that
-// this broker no longer leads.
-func (s *servers) failWaits(now sim.Time, rep *replica) {
-	for at := rep.waiting; at < len(rep.waits); at++ {
-		wait := rep.waits[at]
+// failProduceWaits fails the requests waiting on a replica that has lost leadership with
+// NOT_LEADER_OR_FOLLOWER.
+func (s *servers) failProduceWaits(now sim.Time, rep *replica) {
+	for at := rep.produceWaitHead; at < len(rep.produceWaits); at++ {
+		wait := rep.produceWaits[at]
 		if wait.message == noMessage {
 			continue
 		}
 		m := &s.net.messages[wait.message]
-		p := &m.parts[wait.part]
-		p.code = uint8(producer.ProduceNotLeader)
-		s.hint(p, int(rep.broker))
-		m.open--
-		if m.open == 0 {
+		p := &m.parts[wait.partIndex]
+		p.errorCode = uint8(producer.ProduceNotLeader)
+		s.setLeaderHint(p, int(rep.broker))
+		m.pendingParts--
+		if m.pendingParts == 0 {
 			m.ticket = 0
-			s.answer(wait.message, now)
+			s.completeDelayedRequest(wait.message, now)
 		}
 	}
-	rep.waits, rep.waiting = rep.waits[:0], 0
+	rep.produceWaits, rep.produceWaitHead = rep.produceWaits[:0], 0
 }
 
-// hint fills in the leader that the answering broker knows (KIP-951).
-func (s *servers) hint(p *part, b int) {
-	state := &s.cluster.state[b*len(s.plan.partitions)+int(p.partition)]
-	p.leader, p.epoch = kafka.NoBroker, state.LeaderEpoch
+// setLeaderHint adds the partition's current leader and epoch, according to broker b, to a response
+// (KIP-951).
+func (s *servers) setLeaderHint(p *partitionData, b int) {
+	state := &s.cluster.partitionStates[b*len(s.topology.partitions)+int(p.partition)]
+	p.leader, p.leaderEpoch = kafka.NoBroker, state.LeaderEpoch
 	if state.Leader != kafka.NoReplica {
-		p.leader = s.cluster.assigned[p.partition][state.Leader]
+		p.leader = s.cluster.assignments[p.partition][state.Leader]
 	}
 }

@@ -5,151 +5,152 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// tellFollower notes at the leader that follower i of replica r has something to
-// be sent: data, or only another HW.
-func (s *servers) tellFollower(r replicaID, i int, data bool) {
+// notifyFollower marks follower i of leader replica r as having an update to fetch: new records if
+// hasData is set, and otherwise only a new high watermark.
+func (s *servers) notifyFollower(r replicaID, i int, hasData bool) {
 	rep := &s.cluster.replicas[r]
-	id := replicaID(s.plan.partitions[rep.partition].replica + i)
+	id := replicaID(s.topology.partitions[rep.partition].firstReplica + i)
 	follower := &s.cluster.replicas[id]
-	if follower.fetcher < 0 || follower.source != rep.broker || follower.role != roleFollower {
+	if follower.fetcher < 0 || follower.sourceBroker != rep.broker || follower.role != roleFollower {
 		return
 	}
-	if !follower.named || rep.leader.Followers[i].LogEnd == replication.UnknownOffset {
-		return // not in the session yet: its first request will name it
+	if !follower.inFetchSession || rep.leaderState.Followers[i].LogEnd == replication.UnknownOffset {
+		return // not in the fetch session yet; its first request will add it
 	}
 	f := &s.net.fetchers[follower.fetcher]
-	if !follower.news {
-		follower.news = true
-		f.news = append(f.news, id)
+	if !follower.hasUpdate {
+		follower.hasUpdate = true
+		f.updatedReplicas = append(f.updatedReplicas, id)
 	}
-	if data && f.parked != noMessage {
-		s.touchFetcher(follower.fetcher)
+	if hasData && f.delayedFetch != noMessage {
+		s.markFetcherForWakeUp(follower.fetcher)
 	}
 }
 
-// touchFetcher remembers a parked fetch that the present event has given data;
-// wakeFetchers answers it when the event's own work is done.
-func (s *servers) touchFetcher(f fetcherID) {
-	s.touched = append(s.touched, f)
+// markFetcherForWakeUp marks a fetcher whose delayed fetch has new data. completeReplicaFetches
+// responds to it once the current event's own work is done.
+func (s *servers) markFetcherForWakeUp(f fetcherID) {
+	s.fetchersToWake = append(s.fetchersToWake, f)
 }
 
-// addNews puts a follower replica into its fetcher's list at the leader.
-func (s *servers) addNews(id replicaID) {
+// markReplicaUpdated adds a follower to the leader-side list of replicas in its fetch session that
+// have updates.
+func (s *servers) markReplicaUpdated(id replicaID) {
 	rep := &s.cluster.replicas[id]
-	if !rep.news && rep.fetcher >= 0 {
-		rep.news = true
-		s.net.fetchers[rep.fetcher].news = append(s.net.fetchers[rep.fetcher].news, id)
+	if !rep.hasUpdate && rep.fetcher >= 0 {
+		rep.hasUpdate = true
+		s.net.fetchers[rep.fetcher].updatedReplicas = append(s.net.fetchers[rep.fetcher].updatedReplicas, id)
 	}
 }
 
-// askFor makes a replica's position part of its fetcher's next request.
-func (s *servers) askFor(r replicaID) {
+// includeInNextFetch makes a replica's fetcher send its fetch offset in the next request.
+func (s *servers) includeInNextFetch(r replicaID) {
 	rep := &s.cluster.replicas[r]
-	if rep.ask || rep.fetcher < 0 {
+	if rep.inNextFetch || rep.fetcher < 0 {
 		return
 	}
-	rep.ask = true
-	s.net.fetchers[rep.fetcher].asks = append(s.net.fetchers[rep.fetcher].asks, r)
+	rep.inNextFetch = true
+	s.net.fetchers[rep.fetcher].replicasToRequest = append(s.net.fetchers[rep.fetcher].replicasToRequest, r)
 }
 
-// tryFetch sends a fetcher's next request if there is anything to fetch and none
-// is under way (AbstractFetcherThread.doWork).
-func (s *servers) tryFetch(now sim.Time, f fetcherID) {
+// maybeSendReplicaFetch sends a fetcher's next request if it has partitions to fetch and no request
+// in flight (AbstractFetcherThread.doWork).
+func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
-	if len(thread.replicas) == 0 { // its thread ends (AbstractFetcherManager.shutdownIdleFetcherThreads)
-		s.breakOff(thread)
-		thread.retryAt, thread.busy = 0, 0
+	if len(thread.replicas) == 0 { // an idle fetcher shuts down (AbstractFetcherManager.shutdownIdleFetcherThreads)
+		s.closeFetchSession(thread)
+		thread.retryAt, thread.busyUntil = 0, 0
 		return
 	}
-	if thread.inFlight || now < thread.busy {
+	if thread.inFlight || now < thread.busyUntil {
 		return
 	}
 	p := &s.net.processes[thread.follower]
-	if !p.up || p.paused || s.net.brokers[thread.follower].life == lifeDown {
+	if !p.up || p.paused || s.net.brokers[thread.follower].state == brokerDown {
 		return
 	}
-	s.releaseFailed(now, thread)
-	if thread.held == len(thread.replicas) {
-		return // all back off (AbstractFetcherThread.maybeFetch)
+	s.endFetcherBackoff(now, thread)
+	if thread.backoffCount == len(thread.replicas) {
+		return // every partition is backing off (AbstractFetcherThread.maybeFetch)
 	}
-	if s.throttles != nil && !s.abstain(now, thread) {
-		s.doze(now, f)
+	if s.throttles != nil && !s.applyFollowerThrottle(now, thread) {
+		s.scheduleThrottleRetry(now, f)
 		return
 	}
-	id := s.net.newMessage(msgFetch, thread.follower, thread.leader)
+	id := s.net.newMessage(msgReplicaFetch, thread.follower, thread.leader)
 	m := &s.net.messages[id]
-	m.stream = s.net.fetcherAt + int32(f)
+	m.stream = s.net.firstFetcherStream + int32(f)
 	m.fetcher = f
-	thread.session++
-	m.number = int64(thread.session)
-	rest := thread.asks[:0]
-	for _, r := range thread.asks {
+	thread.requestNumber++
+	m.requestNumber = int64(thread.requestNumber)
+	rest := thread.replicasToRequest[:0]
+	for _, r := range thread.replicasToRequest {
 		rep := &s.cluster.replicas[r]
-		if rep.fetcher != f || !rep.ask {
+		if rep.fetcher != f || !rep.inNextFetch {
 			continue
 		}
-		if rep.held() || rep.abstains {
+		if rep.isBackingOff() || rep.skippedByThrottle {
 			rest = append(rest, r)
 			continue
 		}
-		rep.ask = false
-		m.parts = append(m.parts, part{
+		rep.inNextFetch = false
+		m.parts = append(m.parts, partitionData{
 			partition: rep.partition, replica: r, from: rep.log.end, position: rep.log.endPosition(),
-			epoch: rep.epoch, lastEpoch: rep.log.lastEpoch(),
+			leaderEpoch: rep.leaderEpoch, lastEpoch: rep.log.lastEpoch(),
 		})
 	}
-	thread.asks = rest
+	thread.replicasToRequest = rest
 	m.bytes = 120 + 40*int64(len(m.parts))
 	thread.inFlight = true
-	thread.sentAt, thread.patience = now, s.patienceOf(thread)
-	if !thread.established {
-		m.dial = thread.patience
+	thread.sentAt, thread.requestTimeout = now, s.fetchRequestTimeout(thread)
+	if !thread.sessionEstablished {
+		m.connectTimeout = thread.requestTimeout
 	}
-	if !thread.socketTimer {
-		thread.socketTimer = true
-		s.engine.Schedule(now.Add(thread.patience), evFetcherSocket, sim.Entity(f), 0)
+	if !thread.socketTimerSet {
+		thread.socketTimerSet = true
+		s.engine.Schedule(now.Add(thread.requestTimeout), evFetcherSocketTimeout, sim.Entity(f), 0)
 	}
 	s.net.send(id, now)
 }
 
-// repeater is how the sender's kernel repeats what carries a message.
-func (s *servers) repeater(m *message) tcpTimer {
+// retransmitTimerFor returns the TCP retransmission schedule that applies to a message.
+func (s *servers) retransmitTimerFor(m *message) retransmitTimer {
 	switch {
-	case m.dial > 0:
-		return s.net.synTimer(m.from, m.dial)
-	case m.kind == msgFetch:
-		return s.net.dataTimer(m.from, s.net.fetchers[m.fetcher].fetchAcked)
-	case m.kind == msgFetchReply:
-		return s.net.dataTimer(m.from, s.net.fetchers[m.fetcher].answerAcked)
+	case m.connectTimeout > 0:
+		return s.net.synRetransmitTimer(m.from, m.connectTimeout)
+	case m.kind == msgReplicaFetch:
+		return s.net.dataRetransmitTimer(m.from, s.net.fetchers[m.fetcher].requestAckDelay)
+	case m.kind == msgReplicaFetchReply:
+		return s.net.dataRetransmitTimer(m.from, s.net.fetchers[m.fetcher].responseAckDelay)
 	default:
-		return s.net.dataTimer(m.from, 0)
+		return s.net.dataRetransmitTimer(m.from, 0)
 	}
 }
 
-// releaseStuck sends on what waited for a cut that is gone.
-func (s *servers) releaseStuck(now sim.Time) {
-	kept := s.net.stuck[:0]
-	for _, id := range s.net.stuck {
+// releaseBlockedMessages schedules the delivery of messages whose link is no longer partitioned.
+func (s *servers) releaseBlockedMessages(now sim.Time) {
+	kept := s.net.blockedMessages[:0]
+	for _, id := range s.net.blockedMessages {
 		m := &s.net.messages[id]
-		if s.net.links[s.net.link(m.from, m.to)].cuts > 0 {
+		if s.net.links[s.net.linkIndex(m.from, m.to)].blockCount > 0 {
 			kept = append(kept, id)
 			continue
 		}
-		m.stuck = false
-		var again sim.Time
-		switch br := &s.net.brokers[min(int(m.from), s.plan.brokers-1)]; {
-		case m.kind != msgControl || m.dial == 0:
-			timer := s.repeater(m)
-			again = timer.afterHeal(m.leftAt, now)
-		case channelOf(m.sub) == alterChannel:
-			again = s.net.reconnects(m.stream, m.from, br.dialed[alterChannel], now, 0)
-		case !br.beatWait || m.number != int64(br.beat) || br.beatSince.Add(s.plan.cluster.Config.HeartbeatInterval) <= br.opens:
-			s.net.free(id) // given up before it could be sent
+		m.blocked = false
+		var resendAt sim.Time
+		switch br := &s.net.brokers[min(int(m.from), s.topology.brokerCount-1)]; {
+		case m.kind != msgControl || m.connectTimeout == 0:
+			timer := s.retransmitTimerFor(m)
+			resendAt = timer.firstRetransmitAfter(m.leftMachineAt, now)
+		case channelOf(m.subtype) == alterPartitionChannel:
+			resendAt = s.net.reconnectTime(m.stream, m.from, br.reconnectingSince[alterPartitionChannel], now, 0)
+		case !br.heartbeatInFlight || m.requestNumber != int64(br.heartbeatNumber) || br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval) <= br.heartbeatReconnectAt:
+			s.net.freeMessage(id) // the request expired before it could be sent
 			continue
 		default:
-			again = max(now, br.opens)
+			resendAt = max(now, br.heartbeatReconnectAt)
 		}
-		s.net.arriveAt(again.Add(s.net.latency(m)), id)
+		s.net.scheduleArrival(resendAt.Add(s.net.drawLatency(m)), id)
 	}
-	s.net.stuck = kept
+	s.net.blockedMessages = kept
 }

@@ -8,56 +8,64 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// FetcherRate is about how much one fetcher copies between idle brokers. It asks for more when it has the last response: that
-// comes a socket buffer a round trip (windowWait), and passes a thread at each end.
-func FetcherRate(leader, follower *scenario.Broker) unit.ByteRate {
+// MaxFetcherThroughput estimates the rate at which one fetcher thread replicates between idle
+// brokers. A fetcher sends its next request only after receiving the previous response, which
+// arrives at one socket buffer per round trip (flowControlDelay) and passes through one thread at
+// each end.
+func MaxFetcherThroughput(leader, follower *scenario.Broker) unit.ByteRate {
 	a, b := leader.Hardware, follower.Hardware
-	window := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TimeFor(replicaWindow))
-	return unit.ByteRate(1 / (window.Seconds()/replicaWindow + (a.CPUPerMB+b.CPUPerMB).Seconds()/host.ThreadShare/1e6))
+	window := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TimeFor(replicaSocketBuffer))
+	return unit.ByteRate(1 / (window.Seconds()/replicaSocketBuffer + (a.CPUPerMB+b.CPUPerMB).Seconds()/host.ThreadTimeDivisor/1e6))
 }
 
-// throttles are a broker's, of replica traffic.
-type throttles struct {
-	rate        unit.ByteRate // leader.replication.throttled.rate, and the follower's
-	sent, taken quota.Throttle
+// A replicationThrottle holds a broker's replication rate limit and its measured traffic as leader
+// and as follower.
+type replicationThrottle struct {
+	rate           unit.ByteRate // leader.replication.throttled.rate and follower.replication.throttled.rate
+	sent, received quota.Throttle
 }
 
-// Which list of its topic a replica is on: leader.replication.throttled.replicas, or the follower's.
+// These flags mark a replica as listed in its topic's leader.replication.throttled.replicas or
+// follower.replication.throttled.replicas.
 const (
 	throttledLeader uint8 = 1 << iota
 	throttledFollower
 )
 
-// withholds says whether a leader sends a follower nothing now. It never does so to one in sync, although what that gets
-// counts (ReplicaManager.shouldLeaderThrottle).
-func (s *servers) withholds(now sim.Time, lead, follower *replica) bool {
-	if lead.throttled&throttledLeader == 0 || lead.leader.ISR.Committed.Has(follower.index) {
+// shouldLeaderThrottle reports whether a leader must withhold data from a follower now. In-sync
+// followers are never throttled, although their traffic counts toward the limit
+// (ReplicaManager.shouldLeaderThrottle).
+func (s *servers) shouldLeaderThrottle(now sim.Time, leader, follower *replica) bool {
+	if leader.throttleFlags&throttledLeader == 0 || leader.leaderState.ISR.Committed.Has(follower.index) {
 		return false
 	}
-	t := &s.throttles[lead.broker]
-	return t.sent.Exceeded(now, t.rate)
+	t := &s.throttles[leader.broker]
+	return t.sent.IsExceeded(now, t.rate)
 }
 
-// abstain leaves the replicas that lag out of a fetcher's next request, and so of its session, while their broker has
-// fetched more than it may (RemoteLeaderEndPoint.shouldFollowerThrottle). It reports whether one is left to ask for.
-func (s *servers) abstain(now sim.Time, thread *fetcher) (asks bool) {
+// applyFollowerThrottle removes lagging throttled replicas from a fetcher's next request, and thus
+// from its session, while the broker exceeds its follower rate
+// (RemoteLeaderEndPoint.shouldFollowerThrottle). It reports whether any replica remains to be
+// fetched.
+func (s *servers) applyFollowerThrottle(now sim.Time, thread *fetcher) (canFetch bool) {
 	t := &s.throttles[thread.follower]
-	exceeded := t.taken.Exceeded(now, t.rate)
+	exceeded := t.received.IsExceeded(now, t.rate)
 	for _, r := range thread.replicas {
 		rep := &s.cluster.replicas[r]
-		if rep.abstains = exceeded && rep.throttled&throttledFollower != 0 && !rep.level; rep.abstains {
-			rep.named = false
-			s.askFor(r)
+		if rep.skippedByThrottle = exceeded && rep.throttleFlags&throttledFollower != 0 && !rep.caughtUp; rep.skippedByThrottle {
+			rep.inFetchSession = false
+			s.includeInNextFetch(r)
 		}
-		asks = asks || !rep.abstains && !rep.held()
+		canFetch = canFetch || !rep.skippedByThrottle && !rep.isBackingOff()
 	}
-	return asks
+	return canFetch
 }
 
-// doze lets a fetcher that has nothing to ask for look again after replica.fetch.backoff.ms (AbstractFetcherThread.maybeFetch).
-func (s *servers) doze(now sim.Time, f fetcherID) {
-	if thread := &s.net.fetchers[f]; thread.wakes <= now {
-		thread.wakes = now.Add(max(s.plan.cluster.Config.ReplicaFetchBackoff, answeredAtOnce))
-		s.engine.Schedule(thread.wakes, evFetcher, sim.Entity(f), 0)
+// scheduleThrottleRetry makes a fetcher whose replicas are all throttled try again after
+// replica.fetch.backoff.ms (AbstractFetcherThread.maybeFetch).
+func (s *servers) scheduleThrottleRetry(now sim.Time, f fetcherID) {
+	if thread := &s.net.fetchers[f]; thread.throttleRetryAt <= now {
+		thread.throttleRetryAt = now.Add(max(s.topology.cluster.Config.ReplicaFetchBackoff, minRoundTrip))
+		s.engine.Schedule(thread.throttleRetryAt, evReplicaFetch, sim.Entity(f), 0)
 	}
 }

@@ -11,250 +11,263 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// transactions is what brokers know of open ones: how far readers with isolation.level read_committed get, which is to
-// the first record of an open transaction, whoever wrote those behind it (kafka.md A.13), and what coordinators have
-// decided.
+// A transactionTable holds the brokers' view of open transactions: the coordinators' decisions, and
+// how far read_committed consumers may read. They stop at the first record of any open transaction,
+// no matter who produced the records after it (kafka.md A.13).
 //
-// Who may coordinate, whose log takes the decision and where a marker can be written follows from who is up, in sync and
-// reachable. What brokers say to each other for it are no messages of their own, which would cost as much as the records:
-// how long that takes is drawn from the same machines and links. Markers take no place in the logs.
-type transactions struct {
-	of      []transaction       // by producer instance; empty where none is transactional
-	starts  [][]start           // by partition: of the open ones, in the order of their offsets
-	leaders []kafka.LeaderEpoch // by partition: the epoch of the leader whose log starts refers to
+// Whether a coordinator is available, can log its decision and can write a marker follows from
+// which brokers are up, in sync and reachable. The requests between brokers are not simulated as
+// messages, which would cost as much as the records themselves. Their durations are drawn from the
+// same machine and link models. Markers occupy no offsets in the logs.
+type transactionTable struct {
+	byProducer   []transaction       // per producer instance; empty if no producer is transactional
+	openStarts   [][]txnStart        // per partition: first offsets of open transactions, in ascending order
+	leaderEpochs []kafka.LeaderEpoch // per partition: epoch of the leader whose log openStarts refers to
 }
 
 // A transaction is the coordinator's state of one transactional producer instance.
 type transaction struct {
 	// epoch is the only producer epoch that brokers accept. Every commit and abort increments it (KIP-890), so an
 	// epoch identifies a transaction.
-	epoch   int32
-	number  int32     // the epoch in which the open transaction began
-	began   sim.Time  // when the coordinator added its first partition; Never: none is open
-	decided bool      // it is committed or aborted, and not all of its markers are written
-	batches []batchID // appended in the open transaction
-	holds   []kafka.PartitionID
-	offsets []flatOffset // of a group that it commits with
-	commits bool         // it is decided, and its records and offsets count
-	written offsetsMark  // where the offsets are
-	asked   nodeID       // coordinator that has been asked something and is silent; -1: none
-	since   sim.Time     // that it has been
+	epoch                   int32
+	openEpoch               int32     // producer epoch in which the open transaction began
+	startedAt               sim.Time  // when the first partition was added; Never if no transaction is open
+	completing              bool      // committed or aborted, but some markers are not written yet
+	batches                 []batchID // batches appended in the open transaction
+	partitions              []kafka.PartitionID
+	offsets                 []partitionOffset  // consumer offsets to be committed with the transaction
+	committing              bool               // the decision was to commit rather than abort
+	offsetsLocation         txnOffsetsLocation // where the consumer offsets were written
+	unresponsiveCoordinator nodeID             // coordinator with an unanswered request, or -1
+	unresponsiveSince       sim.Time           // when the unanswered request was sent
 }
 
 // begin opens a transaction unless one is open. Its timeout runs from the moment the coordinator adds the first
 // partition, before anything is appended (TransactionMetadata.prepareAddPartitions).
 func (t *transaction) begin(now sim.Time) {
-	if t.began == sim.Never {
-		t.began, t.number, t.batches = now, t.epoch, t.batches[:0]
+	if t.startedAt == sim.Never {
+		t.startedAt, t.openEpoch, t.batches = now, t.epoch, t.batches[:0]
 	}
 }
 
-// An offsetsMark is where the log of __consumer_offsets has a transaction's offsets.
-type offsetsMark struct {
+// A txnOffsetsLocation is the place in a __consumer_offsets log where a transaction's offsets were
+// written.
+type txnOffsetsLocation struct {
 	epoch kafka.LeaderEpoch
-	end   kafka.Offset // 0: nowhere
+	end   kafka.Offset // 0 if the offsets are not written yet
 }
 
-// A start is the first offset of a producer's open transaction in a partition.
-type start struct {
+// A txnStart is the first offset of a producer's open transaction in a partition.
+type txnStart struct {
 	producer producerID
 	offset   kafka.Offset
 }
 
-// join holds the last stable offset of a partition at the first batch of a producer's open transaction.
-func (t *transactions) join(producer producerID, p kafka.PartitionID, offset kafka.Offset) {
-	open := &t.of[producer]
-	for _, s := range t.starts[p] {
+// addPartition stores the first offset of a producer's open transaction in a partition, which holds
+// back the last stable offset. Later batches of the same transaction have no effect.
+func (t *transactionTable) addPartition(producer producerID, p kafka.PartitionID, offset kafka.Offset) {
+	open := &t.byProducer[producer]
+	for _, s := range t.openStarts[p] {
 		if s.producer == producer {
 			return
 		}
 	}
-	t.starts[p] = append(t.starts[p], start{producer, offset})
-	open.holds = append(open.holds, p)
+	t.openStarts[p] = append(t.openStarts[p], txnStart{producer, offset})
+	open.partitions = append(open.partitions, p)
 }
 
-// open says whether a producer has written something whose end is not decided, or whose markers are not written.
-func (t *transactions) open(producer producerID) bool {
-	return len(t.of) > 0 && t.of[producer].began != sim.Never
+// isOpen reports whether a producer has a transaction that is undecided or whose markers are not
+// all written.
+func (t *transactionTable) isOpen(producer producerID) bool {
+	return len(t.byProducer) > 0 && t.byProducer[producer].startedAt != sim.Never
 }
 
-// has says whether a batch is in its producer's open transaction.
-func (t *transactions) has(b *batchState) bool {
-	if b.fate == fateCommit || len(t.of) == 0 {
+// containsBatch reports whether a batch belongs to its producer's open transaction.
+func (t *transactionTable) containsBatch(b *batchState) bool {
+	if b.outcome == batchGroupRecord || len(t.byProducer) == 0 {
 		return false
 	}
-	open := &t.of[b.producer]
-	return open.began != sim.Never && b.txn == open.number
+	open := &t.byProducer[b.producer]
+	return open.startedAt != sim.Never && b.txnEpoch == open.openEpoch
 }
 
-// leave forgets where a producer's transaction begins in a partition.
-func (t *transactions) leave(producer producerID, p kafka.PartitionID) {
-	starts := t.starts[p]
+// removePartition removes a producer's transaction from a partition, which lets the last stable
+// offset advance.
+func (t *transactionTable) removePartition(producer producerID, p kafka.PartitionID) {
+	starts := t.openStarts[p]
 	for i := range starts {
 		if starts[i].producer == producer {
-			t.starts[p] = append(starts[:i], starts[i+1:]...)
+			t.openStarts[p] = append(starts[:i], starts[i+1:]...)
 			return
 		}
 	}
 }
 
-// stable is the last stable offset of a partition: its high watermark, or where the first
-// open transaction begins (UnifiedLog.lastStableOffset).
-func (t *transactions) stable(p kafka.PartitionID, hw kafka.Offset) kafka.Offset {
-	if len(t.starts) == 0 || len(t.starts[p]) == 0 {
+// lastStableOffset returns the lower of a partition's high watermark and the first offset of its
+// earliest open transaction (UnifiedLog.lastStableOffset).
+func (t *transactionTable) lastStableOffset(p kafka.PartitionID, hw kafka.Offset) kafka.Offset {
+	if len(t.openStarts) == 0 || len(t.openStarts[p]) == 0 {
 		return hw
 	}
-	return min(hw, t.starts[p][0].offset)
+	return min(hw, t.openStarts[p][0].offset)
 }
 
-// How brokers and coordinators wait for each other: for the markers of a producer's last transaction before its next one
-// gets a partition (add.partitions.to.txn.retry.backoff.ms and …max.ms), for a broker that says nothing
-// (request.timeout.ms), and before a marker is tried again that its partition has not taken.
+// Timeouts and sizes of transactional requests between brokers. While the markers of a producer's
+// previous transaction are pending, adding a partition is retried every concurrentTxnBackoff for up
+// to concurrentTxnTimeout (add.partitions.to.txn.retry.backoff.ms and its maximum).
+// txnRequestTimeout is request.timeout.ms, and txnRetryBackoff is the delay before a failed marker
+// is retried.
 const (
-	markersWait    = 20 * time.Millisecond
-	markersPatient = 100 * time.Millisecond
-	brokerPatience = 30 * time.Second
-	markerRetry    = 100 * time.Millisecond
-	endRequest     = 150 // bytes
+	concurrentTxnBackoff = 20 * time.Millisecond
+	concurrentTxnTimeout = 100 * time.Millisecond
+	txnRequestTimeout    = 30 * time.Second
+	txnRetryBackoff      = 100 * time.Millisecond
+	txnRequestBytes      = 150
 )
 
-// resetTransactions begins the checks of the coordinators: each looks for transactions
-// that have timed out at intervals from its own start on, which was long ago.
+// resetTransactions initializes the transaction table and schedules the coordinators' periodic
+// timeout checks. Each check has a random phase, because its coordinator started long ago.
 func (s *servers) resetTransactions() {
-	for i := range s.cluster.producer {
-		if !s.cluster.producer[i].config.Transactional {
+	for i := range s.cluster.producers {
+		if !s.cluster.producers[i].config.Transactional {
 			continue
 		}
-		if len(s.cluster.transactions.of) == 0 {
-			partitions := len(s.plan.partitions)
-			s.cluster.transactions = transactions{make([]transaction, len(s.cluster.producer)), make([][]start, partitions), make([]kafka.LeaderEpoch, partitions)}
-			for k := range s.cluster.transactions.of {
-				s.cluster.transactions.of[k].began, s.cluster.transactions.of[k].asked = sim.Never, -1
+		if len(s.cluster.transactions.byProducer) == 0 {
+			partitions := len(s.topology.partitions)
+			s.cluster.transactions = transactionTable{make([]transaction, len(s.cluster.producers)), make([][]txnStart, partitions), make([]kafka.LeaderEpoch, partitions)}
+			for k := range s.cluster.transactions.byProducer {
+				s.cluster.transactions.byProducer[k].startedAt, s.cluster.transactions.byProducer[k].unresponsiveCoordinator = sim.Never, -1
 			}
 		}
-		pp := &s.plan.producers[i]
-		phases := rng.New(s.seed, nameOf("producer/"+s.plan.spec.Producers[pp.producer].Name, pp.instance), "transaction timeouts")
-		s.engine.Schedule(sim.Time(0).Add(phases.UniformDuration(0, s.plan.cluster.Config.TransactionCheckInterval)), evAbortCheck, sim.Entity(i), 0)
+		pp := &s.topology.producers[i]
+		phases := rng.New(s.seed, entityName("producer/"+s.topology.spec.Producers[pp.specIndex].Name, pp.instance), "transaction timeouts")
+		s.engine.Schedule(sim.Time(0).Add(phases.UniformDuration(0, s.topology.cluster.Config.TransactionCheckInterval)), evTxnTimeoutCheck, sim.Entity(i), 0)
 	}
 }
 
-// A standing is how a transaction's coordinator takes a request.
-type standing uint8
+// A txnCoordinatorStatus describes whether a transaction coordinator can handle a request.
+type txnCoordinatorStatus uint8
 
 const (
-	coordinates standing = iota
-	absent               // nobody does, or with fewer replicas in sync than __transaction_state needs
-	silent               // it does not answer, or waits for a replica that does not
+	txnCoordinatorReady        txnCoordinatorStatus = iota
+	txnCoordinatorUnavailable                       // no coordinator, or __transaction_state is below min ISR
+	txnCoordinatorUnresponsive                      // the coordinator or one of its in-sync followers does not respond
 )
 
-// coordinator is who coordinates a producer instance's transactions: the leader of its partition of __transaction_state.
-// Who has asked a broker that is silent by now asks no other until its patience is over. The request comes from the
-// given node, or from noNode if the coordinator acts by itself.
-func (s *servers) coordinator(now sim.Time, i producerID, from nodeID) (*replica, standing) {
-	t := &s.cluster.transactions.of[i]
-	if t.asked >= 0 && s.saysNothing(t.asked, from) && now < t.since.Add(brokerPatience) {
-		return nil, silent
+// txnCoordinator returns the transaction coordinator of a producer instance, which is the leader of
+// its __transaction_state partition, and its status. After contacting an unresponsive broker, the
+// caller tries no other until txnRequestTimeout expires. from is the requesting node, or noNode if
+// the coordinator acts on its own.
+func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*replica, txnCoordinatorStatus) {
+	t := &s.cluster.transactions.byProducer[i]
+	if t.unresponsiveCoordinator >= 0 && s.isUnresponsiveTo(t.unresponsiveCoordinator, from) && now < t.unresponsiveSince.Add(txnRequestTimeout) {
+		return nil, txnCoordinatorUnresponsive
 	}
-	t.asked = -1
-	lead, led := s.cluster.highWatermark(s.plan.producers[i].log)
+	t.unresponsiveCoordinator = -1
+	leader, hasLeader := s.cluster.leaderOf(s.topology.producers[i].txnStatePartition)
 	switch {
-	case !led:
-		return nil, absent
-	case s.saysNothing(lead.broker, from):
-		t.asked, t.since = lead.broker, now
-		return nil, silent
-	case !s.takes(lead):
-		return nil, absent
+	case !hasLeader:
+		return nil, txnCoordinatorUnavailable
+	case s.isUnresponsiveTo(leader.broker, from):
+		t.unresponsiveCoordinator, t.unresponsiveSince = leader.broker, now
+		return nil, txnCoordinatorUnresponsive
+	case !s.canCommitWrites(leader):
+		return nil, txnCoordinatorUnavailable
 	}
-	base := s.plan.partitions[lead.partition].replica
-	for k := range lead.leader.Followers {
-		if other := &s.cluster.replicas[base+k]; other != lead && lead.leader.ISR.Committed.Has(other.index) && (!s.cluster.answers(other.broker) || !s.net.reachable(lead.broker, other.broker)) {
-			return nil, silent
+	base := s.topology.partitions[leader.partition].firstReplica
+	for k := range leader.leaderState.Followers {
+		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.index) && (!s.cluster.isResponsive(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
+			return nil, txnCoordinatorUnresponsive
 		}
 	}
-	return lead, coordinates
+	return leader, txnCoordinatorReady
 }
 
-// saysNothing reports whether a node's requests to broker b get lost, so that the node waits.
-func (s *servers) saysNothing(b, from nodeID) bool {
+// isUnresponsiveTo reports whether requests from a node to broker b get neither a response nor a
+// reset, so that the node waits.
+func (s *servers) isUnresponsiveTo(b, from nodeID) bool {
 	p := &s.net.processes[b]
-	return !p.hostUp || p.paused || from != noNode && !s.net.reachable(from, b)
+	return !p.hostUp || p.paused || from != noNode && !s.net.canReach(from, b)
 }
 
-// takes says whether a registered leader writes what is to be committed.
-func (s *servers) takes(lead *replica) bool {
-	return s.cluster.answers(lead.broker) && s.net.serving(lead.broker) && lead.role == roleLeader && lead.leader.Commits()
+// canCommitWrites reports whether a leader is running, serving and has enough in-sync replicas to
+// commit writes.
+func (s *servers) canCommitWrites(leader *replica) bool {
+	return s.cluster.isResponsive(leader.broker) && s.net.isServing(leader.broker) && leader.role == roleLeader && leader.leaderState.HasMinISR()
 }
 
-// exchange is how long a small request takes to a broker, through its threads, and back.
-func (s *servers) exchange(now sim.Time, from, to nodeID) time.Duration {
+// drawRequestRoundTrip draws the time for a small request to reach a broker, pass through its
+// threads and return.
+func (s *servers) drawRequestRoundTrip(now sim.Time, from, to nodeID) time.Duration {
 	stream := int32(from)
-	wake := s.net.drawn(s.shared.wakes[to], stream)
-	d := s.net.machines.Take(int(to), now, endRequest, wake).Sub(now) + 2*wake // it passes three threads
-	d += s.net.delayBetween(from, to, stream) + s.net.delayBetween(to, from, stream) + s.net.roundTripPenalty(from, to, stream)
-	if s.net.client(from) {
-		d += s.net.clientDelay(to, stream) + s.net.clientDelay(to, stream)
+	wake := s.net.drawDelay(s.prepared.wakeupDelays[to], stream)
+	d := s.net.machines.HandleResponse(int(to), now, txnRequestBytes, wake).Sub(now) + 2*wake // the request passes through three threads
+	d += s.net.drawOneWayDelay(from, to, stream) + s.net.drawOneWayDelay(to, from, stream) + s.net.drawRoundTripPenalty(from, to, stream)
+	if s.net.isClient(from) {
+		d += s.net.drawClientDelay(to, stream) + s.net.drawClientDelay(to, stream)
 	}
 	return d
 }
 
-// replication is how long a small record waits for its commit: until each follower in sync has got it, and has asked for
-// what comes next.
-func (s *servers) replication(lead *replica) time.Duration {
-	longest, base := time.Duration(0), s.plan.partitions[lead.partition].replica
-	for k := range lead.leader.Followers {
+// drawReplicationDelay draws the time to commit a small record: until every in-sync follower has
+// received it and sent its next fetch.
+func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
+	longest, base := time.Duration(0), s.topology.partitions[leader.partition].firstReplica
+	for k := range leader.leaderState.Followers {
 		f := &s.cluster.replicas[base+k]
-		if f == lead || !lead.leader.ISR.Committed.Has(f.index) {
+		if f == leader || !leader.leaderState.ISR.Committed.Has(f.index) {
 			continue
 		}
 		stream := int32(f.broker)
-		d := s.net.delayBetween(lead.broker, f.broker, stream) + s.net.delayBetween(f.broker, lead.broker, stream) + s.net.roundTripPenalty(f.broker, lead.broker, stream) +
-			s.net.drawn(s.shared.fetchers[f.broker], stream) + s.net.drawn(s.shared.wakes[f.broker], stream) + 3*s.net.drawn(s.shared.wakes[lead.broker], stream)
+		d := s.net.drawOneWayDelay(leader.broker, f.broker, stream) + s.net.drawOneWayDelay(f.broker, leader.broker, stream) + s.net.drawRoundTripPenalty(f.broker, leader.broker, stream) +
+			s.net.drawDelay(s.prepared.fetcherDelays[f.broker], stream) + s.net.drawDelay(s.prepared.wakeupDelays[f.broker], stream) + 3*s.net.drawDelay(s.prepared.wakeupDelays[leader.broker], stream)
 		longest = max(longest, d)
 	}
 	return longest
 }
 
-// enrol has the coordinator take the partitions of a produce request into the producer's transaction before anything of it
-// is appended, and reports whether the request waits for that or was refused (transaction version 2, KIP-890:
-// AddPartitionsToTxnManager, ReplicaManager.handleProduceAppend).
-func (s *servers) enrol(now sim.Time, id msgID) bool {
+// addPartitionsToTxn has the coordinator add the partitions of a produce request to the producer's
+// transaction before anything is appended. It returns true if the request was delayed for that or
+// rejected (transaction version 2, KIP-890: AddPartitionsToTxnManager,
+// ReplicaManager.handleProduceAppend).
+func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 	m := &s.net.messages[id]
 	i := s.producerOf(m.from)
-	if !s.cluster.producer[i].config.Transactional || m.enrolled || s.enrolled(i, m) || s.isStale(&s.cluster.batches[m.parts[0].batch]) {
+	if !s.cluster.producers[i].config.Transactional || m.addedToTxn || s.arePartitionsInTxn(i, m) || s.hasStaleTxnEpoch(&s.cluster.batches[m.parts[0].batch]) {
 		return false
 	}
-	lead, standing := s.coordinator(now, i, m.to)
-	wait := markerRetry
+	leader, status := s.txnCoordinator(now, i, m.to)
+	wait := txnRetryBackoff
 	switch {
-	case standing == silent:
-	case standing == absent, s.cluster.transactions.of[i].decided && m.expires > 0 && now >= m.expires:
+	case status == txnCoordinatorUnresponsive:
+	case status == txnCoordinatorUnavailable, s.cluster.transactions.byProducer[i].completing && m.deadline > 0 && now >= m.deadline:
 		for k := range m.parts {
-			m.parts[k].code = uint8(producer.ProduceNotEnoughReplicas)
+			m.parts[k].errorCode = uint8(producer.ProduceNotEnoughReplicas)
 		}
-		s.answerProduce(id, now)
+		s.sendProduceResponse(id, now)
 		return true
-	case s.cluster.transactions.of[i].decided: // CONCURRENT_TRANSACTIONS
-		if wait = markersWait; m.expires == 0 {
-			m.expires = now.Add(markersPatient)
+	case s.cluster.transactions.byProducer[i].completing: // CONCURRENT_TRANSACTIONS: the previous transaction is completing
+		if wait = concurrentTxnBackoff; m.deadline == 0 {
+			m.deadline = now.Add(concurrentTxnTimeout)
 		}
 	default:
-		m.enrolled = true
-		s.cluster.transactions.of[i].begin(now)
-		wait = s.exchange(now, m.to, lead.broker) + s.replication(lead)
+		m.addedToTxn = true
+		s.cluster.transactions.byProducer[i].begin(now)
+		wait = s.drawRequestRoundTrip(now, m.to, leader.broker) + s.drawReplicationDelay(leader)
 	}
 	s.engine.Schedule(now.Add(wait), evProcess, m.to, int64(id))
 	return true
 }
 
-// enrolled says whether all partitions of a request are in the producer's transaction already.
-func (s *servers) enrolled(i producerID, m *message) bool {
-	if s.cluster.transactions.of[i].decided {
+// arePartitionsInTxn reports whether all partitions of a request are already part of the producer's
+// transaction.
+func (s *servers) arePartitionsInTxn(i producerID, m *message) bool {
+	if s.cluster.transactions.byProducer[i].completing {
 		return false
 	}
 	for k := range m.parts {
 		found := false
-		for _, first := range s.cluster.transactions.starts[m.parts[k].partition] {
+		for _, first := range s.cluster.transactions.openStarts[m.parts[k].partition] {
 			found = found || first.producer == i
 		}
 		if !found {
@@ -264,111 +277,117 @@ func (s *servers) enrolled(i producerID, m *message) bool {
 	return true
 }
 
-// joinTransaction records that a leader appends a batch at an offset. A leader that has already been replaced appends to
-// a log that no longer determines the last stable offset.
-func (s *servers) joinTransaction(rep *replica, id batchID, offset kafka.Offset) {
+// addBatchToTxn adds a batch that a leader appends at offset to its producer's transaction. An
+// append by a leader that has already been replaced does not affect the last stable offset.
+func (s *servers) addBatchToTxn(rep *replica, id batchID, offset kafka.Offset) {
 	b, t := &s.cluster.batches[id], &s.cluster.transactions
-	if !s.cluster.producer[b.producer].config.Transactional {
+	if !s.cluster.producers[b.producer].config.Transactional {
 		return
 	}
-	if !t.has(b) {
-		s.violate("%s: a transactional batch is appended outside its transaction", s.partitionName(rep.partition))
+	if !t.containsBatch(b) {
+		s.failInvariant("%s: a transactional batch is appended outside its transaction", s.partitionName(rep.partition))
 	}
-	t.of[b.producer].batches = append(t.of[b.producer].batches, id)
-	if rep.epoch >= t.leaders[rep.partition] {
-		t.join(b.producer, rep.partition, offset)
+	t.byProducer[b.producer].batches = append(t.byProducer[b.producer].batches, id)
+	if rep.leaderEpoch >= t.leaderEpochs[rep.partition] {
+		t.addPartition(b.producer, rep.partition, offset)
 	}
 }
 
-// isStale reports whether the transaction in which a batch was sent has ended. Brokers reject such a batch with
-// INVALID_PRODUCER_EPOCH (ProducerAppendInfo.checkProducerEpoch).
-func (s *servers) isStale(b *batchState) bool {
-	return s.cluster.producer[b.producer].config.Transactional && b.txn != s.cluster.transactions.of[b.producer].epoch
+// hasStaleTxnEpoch reports whether the transaction in which a batch was sent has ended. Brokers
+// reject such a batch with INVALID_PRODUCER_EPOCH (ProducerAppendInfo.checkProducerEpoch).
+func (s *servers) hasStaleTxnEpoch(b *batchState) bool {
+	return s.cluster.producers[b.producer].config.Transactional && b.txnEpoch != s.cluster.transactions.byProducer[b.producer].epoch
 }
 
-// late reports whether a transactional producer has given up on a batch, which brokers then no longer append.
-func (s *servers) late(b *batchState) bool {
-	return s.cluster.producer[b.producer].config.Transactional && b.fate == fateFailed
+// isAbandonedTxnBatch reports whether a transactional producer has given up on a batch, which
+// brokers then no longer append.
+func (s *servers) isAbandonedTxnBatch(b *batchState) bool {
+	return s.cluster.producers[b.producer].config.Transactional && b.outcome == batchFailed
 }
 
-// decide is a coordinator taking the request to commit a transaction: it answers when its decision is committed to its log,
-// and has the markers written then (TransactionCoordinator.endTransaction). It is false where nobody takes it yet.
-func (s *servers) decide(now sim.Time, i producerID) (answered sim.Time, done bool) {
-	lead, standing := s.coordinator(now, i, s.producerNode(i))
-	if standing != coordinates || s.cluster.transactions.of[i].decided {
+// commitTransaction handles a producer's request to commit. The coordinator responds once the
+// decision is committed to its log, and then writes the markers
+// (TransactionCoordinator.endTransaction). ok is false if no coordinator can accept the request
+// yet.
+func (s *servers) commitTransaction(now sim.Time, i producerID) (respondAt sim.Time, ok bool) {
+	leader, status := s.txnCoordinator(now, i, s.producerNode(i))
+	if status != txnCoordinatorReady || s.cluster.transactions.byProducer[i].completing {
 		return 0, false
 	}
-	answered = now.Add(s.exchange(now, s.producerNode(i), lead.broker) + s.replication(lead))
-	s.mark(now, answered, i, true)
-	return answered, true
+	respondAt = now.Add(s.drawRequestRoundTrip(now, s.producerNode(i), leader.broker) + s.drawReplicationDelay(leader))
+	s.beginWritingMarkers(now, respondAt, i, true)
+	return respondAt, true
 }
 
-// mark has the markers of a transaction written from an instant on. Readers hear of them when the last one is committed.
-func (s *servers) mark(now, from sim.Time, i producerID, commits bool) {
-	t := &s.cluster.transactions.of[i]
-	t.decided, t.commits = true, commits
+// beginWritingMarkers decides a transaction and schedules its markers, starting at from. Consumers
+// see the outcome once the last marker is committed.
+func (s *servers) beginWritingMarkers(now, from sim.Time, i producerID, commit bool) {
+	t := &s.cluster.transactions.byProducer[i]
+	t.completing, t.committing = true, commit
 	t.epoch++
 	longest := time.Duration(0)
-	if coordinator, known := s.cluster.highWatermark(s.plan.producers[i].log); known {
-		for _, p := range t.holds {
-			if lead, led := s.cluster.highWatermark(p); led {
-				longest = max(longest, s.exchange(now, coordinator.broker, lead.broker)+s.replication(lead))
+	if coordinator, known := s.cluster.leaderOf(s.topology.producers[i].txnStatePartition); known {
+		for _, p := range t.partitions {
+			if leader, hasLeader := s.cluster.leaderOf(p); hasLeader {
+				longest = max(longest, s.drawRequestRoundTrip(now, coordinator.broker, leader.broker)+s.drawReplicationDelay(leader))
 			}
 		}
 	}
-	s.engine.Schedule(from.Add(longest), evMarkers, sim.Entity(i), 0)
+	s.engine.Schedule(from.Add(longest), evTxnMarkers, sim.Entity(i), 0)
 }
 
-// onMarkers ends a transaction where its markers are written. A partition that takes none, or a coordinator that is away,
-// holds readers back for as long (TransactionMarkerChannelManager).
-func (s *servers) onMarkers(now sim.Time, i producerID) {
-	t := &s.cluster.transactions.of[i]
-	_, standing := s.coordinator(now, i, noNode)
-	rest := t.holds[:0]
-	for _, p := range t.holds {
-		lead, led := s.cluster.highWatermark(p)
-		if standing != coordinates || !led || !s.takes(lead) {
+// onTxnMarkers ends a transaction in each partition that can accept its marker, and retries the
+// others. An unavailable partition or coordinator blocks read_committed consumers in the meantime
+// (TransactionMarkerChannelManager).
+func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
+	t := &s.cluster.transactions.byProducer[i]
+	_, status := s.txnCoordinator(now, i, noNode)
+	rest := t.partitions[:0]
+	for _, p := range t.partitions {
+		leader, hasLeader := s.cluster.leaderOf(p)
+		if status != txnCoordinatorReady || !hasLeader || !s.canCommitWrites(leader) {
 			rest = append(rest, p)
 			continue
 		}
-		s.cluster.transactions.leave(i, p)
-		s.wakeConsumers(now, replicaID(s.plan.partitions[p].replica+int(lead.index)))
+		s.cluster.transactions.removePartition(i, p)
+		s.completeConsumerFetches(now, replicaID(s.topology.partitions[p].firstReplica+int(leader.index)))
 	}
-	t.holds = rest
-	again := markerRetry
-	if len(t.offsets) > 0 && standing == coordinates {
-		again = s.markOffsets(now, i)
+	t.partitions = rest
+	retryDelay := txnRetryBackoff
+	if len(t.offsets) > 0 && status == txnCoordinatorReady {
+		retryDelay = s.completeTxnOffsets(now, i)
 	}
 	if len(rest)+len(t.offsets) > 0 {
-		s.engine.Schedule(now.Add(again), evMarkers, sim.Entity(i), 0)
+		s.engine.Schedule(now.Add(retryDelay), evTxnMarkers, sim.Entity(i), 0)
 		return
 	}
-	t.began, t.decided = sim.Never, false
+	t.startedAt, t.completing = sim.Never, false
 }
 
-// onTransactionCheck is a coordinator aborting a transaction that is older than
-// transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
-func (s *servers) onTransactionCheck(now sim.Time, i producerID) {
-	s.engine.Schedule(now.Add(s.plan.cluster.Config.TransactionCheckInterval), evAbortCheck, sim.Entity(i), 0)
-	if t := &s.cluster.transactions.of[i]; t.began == sim.Never || t.decided || t.began.Add(s.cluster.producer[i].config.TransactionTimeout) >= now {
+// onTxnTimeoutCheck aborts a producer's transaction if it is older than transaction.timeout.ms
+// (TransactionCoordinator.abortTimedOutTransactions).
+func (s *servers) onTxnTimeoutCheck(now sim.Time, i producerID) {
+	s.engine.Schedule(now.Add(s.topology.cluster.Config.TransactionCheckInterval), evTxnTimeoutCheck, sim.Entity(i), 0)
+	if t := &s.cluster.transactions.byProducer[i]; t.startedAt == sim.Never || t.completing || t.startedAt.Add(s.cluster.producers[i].config.TransactionTimeout) >= now {
 		return
 	}
-	if _, standing := s.coordinator(now, i, noNode); standing == coordinates {
-		s.warnOfSlowPoll(i)
+	if _, status := s.txnCoordinator(now, i, noNode); status == txnCoordinatorReady {
+		s.warnIfPollOutlastsTxn(i)
 		if r := s.recorder; r != nil {
-			r.Timeouts = append(r.Timeouts, eventlog.TransactionTimeout{At: sinceStart(now), Producer: int32(i), Epoch: s.cluster.transactions.of[i].number})
+			r.TransactionTimeouts = append(r.TransactionTimeouts, eventlog.TransactionTimeout{At: sinceStart(now), Producer: int32(i), Epoch: s.cluster.transactions.byProducer[i].openEpoch})
 		}
 		s.abortTransaction(now, i)
 	}
 }
 
-// warnOfSlowPoll warns if a transaction times out because its consumer, which commits between polls, is still processing.
-func (s *servers) warnOfSlowPoll(i producerID) {
-	member := s.worker(i)
+// warnIfPollOutlastsTxn warns if a transaction times out because its consumer, which commits
+// between polls, is still processing.
+func (s *servers) warnIfPollOutlastsTxn(i producerID) {
+	member := s.exactlyOnceMember(i)
 	if member < 0 {
 		return
 	}
-	if m := &s.cluster.consumers.members[member]; m.due && m.processing && !s.net.processes[m.node].paused {
+	if m := &s.cluster.consumers.members[member]; m.isCommitDue && m.processing && !s.net.processes[m.node].paused {
 		s.warn("group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
 			"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms")
 	}
@@ -377,54 +396,54 @@ func (s *servers) warnOfSlowPoll(i producerID) {
 // abortTransaction aborts a producer's open transaction, whose records read_committed consumers then skip. A producer that
 // is still running is fenced, and finds out with its next request.
 func (s *servers) abortTransaction(now sim.Time, i producerID) {
-	if !s.cluster.transactions.open(i) || s.cluster.transactions.of[i].decided {
+	if !s.cluster.transactions.isOpen(i) || s.cluster.transactions.byProducer[i].completing {
 		return
 	}
-	for _, id := range s.cluster.transactions.of[i].batches {
-		s.cluster.batches[id].aborted, s.cluster.batches[id].timedOut = true, !s.cluster.producer[i].down
+	for _, id := range s.cluster.transactions.byProducer[i].batches {
+		s.cluster.batches[id].aborted, s.cluster.batches[id].txnTimedOut = true, !s.cluster.producers[i].down
 	}
-	s.mark(now, now, i, false)
+	s.beginWritingMarkers(now, now, i, false)
 }
 
-// worker is the member whose work a producer's transactions are: what it has read, and what it makes of that
-// (delivery: exactly_once). -1: nobody's.
-func (s *servers) worker(i producerID) memberID {
-	m := s.plan.producers[i].member
-	if m < 0 || s.plan.spec.Groups[s.plan.members[m].group].Delivery != scenario.ExactlyOnce {
+// exactlyOnceMember returns the consumer whose offsets and output a producer's transactions cover
+// (delivery: exactly_once), or -1 if there is none.
+func (s *servers) exactlyOnceMember(i producerID) memberID {
+	m := s.topology.producers[i].member
+	if m < 0 || s.topology.spec.Groups[s.topology.members[m].group].Delivery != scenario.ExactlyOnce {
 		return -1
 	}
 	return m
 }
 
-// passAborted is a consumer that leaves the records of an aborted transaction out, up to an
-// offset. Its position is behind them at once if nothing before them is in hand.
-func (s *servers) passAborted(m *memberState, o *ownedPartition, end kafka.Offset) {
-	if o.done == o.taken {
-		o.done = max(o.done, end)
-		processed := &s.cluster.consumers.groups[m.group].processed[o.flat]
+// skipAbortedRecords makes a consumer skip aborted records up to end. Its processed position
+// advances immediately if no earlier record is still being processed.
+func (s *servers) skipAbortedRecords(m *memberState, o *ownedPartition, end kafka.Offset) {
+	if o.processedOffset == o.polledOffset {
+		o.processedOffset = max(o.processedOffset, end)
+		processed := &s.cluster.consumers.groups[m.group].processedOffsets[o.flatPartition]
 		*processed = max(*processed, end)
 	}
-	o.taken = max(o.taken, end)
+	o.polledOffset = max(o.polledOffset, end)
 }
 
-// transactionLog adds the partitions of __transaction_state that producer instances use. With fewer brokers than it
-// should have replicas a run supposes as many as there are.
-func (p *plan) transactionLog() {
+// addTransactionStateTopic adds the partitions of __transaction_state that the producer instances
+// use. Its replication factor is capped at the number of brokers.
+func (p *topology) addTransactionStateTopic() {
 	config := &p.cluster.Config
-	var lives []int
+	var usedPartitions []int
 	for i := range p.producers {
 		pp := &p.producers[i]
-		pp.log = -1
-		if spec := &p.spec.Producers[pp.producer]; spec.Config.Transactional {
-			pp.log = kafka.PartitionID(len(p.partitions) + livesAt(&lives, partitionOfName(nameOf(spec.Name, pp.instance), config.TransactionsPartitions)))
+		pp.txnStatePartition = -1
+		if spec := &p.spec.Producers[pp.specIndex]; spec.Config.Transactional {
+			pp.txnStatePartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&usedPartitions, coordinatorPartitionFor(entityName(spec.Name, pp.instance), config.TransactionsPartitions)))
 		}
 	}
-	if len(lives) == 0 {
+	if len(usedPartitions) == 0 {
 		return
 	}
-	p.addTopic(topicPlan{
-		name: "__transaction_state", internal: true, count: len(lives), created: len(lives), rf: min(config.TransactionsReplicated, len(p.cluster.Founders())),
-		lives: lives, whole: config.TransactionsPartitions,
+	p.addTopic(topicInfo{
+		name: "__transaction_state", internal: true, partitionCount: len(usedPartitions), initialPartitions: len(usedPartitions), replicationFactor: min(config.TransactionsReplicated, len(p.cluster.InitialBrokers())),
+		usedPartitions: usedPartitions, configuredPartitions: config.TransactionsPartitions,
 		config: scenario.TopicConfig{
 			MinInsyncReplicas: config.TransactionsMinISR, RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded,
 			SegmentBytes: 100 << 20, SegmentTime: scenario.Forever, FlushMessages: scenario.Unbounded, FlushTime: scenario.Forever,
@@ -432,13 +451,14 @@ func (p *plan) transactionLog() {
 	})
 }
 
-// livesAt is where a partition of an internal topic stands among those that are simulated, to which it is added.
-func livesAt(lives *[]int, number int) int {
-	for at, n := range *lives {
+// addUsedPartition returns the index of a partition number in the list of an internal topic's
+// simulated partitions, appending it if necessary.
+func addUsedPartition(usedPartitions *[]int, number int) int {
+	for at, n := range *usedPartitions {
 		if n == number {
 			return at
 		}
 	}
-	*lives = append(*lives, number)
-	return len(*lives) - 1
+	*usedPartitions = append(*usedPartitions, number)
+	return len(*usedPartitions) - 1
 }

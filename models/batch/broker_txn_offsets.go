@@ -8,102 +8,106 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An offer is what a group's coordinator makes of offsets that are to be committed with a transaction.
-type offer uint8
+// A txnOffsetResult is the group coordinator's response to a transactional offset commit.
+type txnOffsetResult uint8
 
 const (
-	offerTaken   offer = iota
-	offerLater         // it is not there, or the group rebalances: the member asks again
-	offerRefused       // the member is no longer one of the group, or its work is not whole
+	txnOffsetsAccepted txnOffsetResult = iota
+	txnOffsetsRetry                    // the coordinator is unavailable or the group is rebalancing
+	txnOffsetsRejected                 // the member has left the group, or its processing was incomplete
 )
 
-// offerOffsets sends what a member has read since its last commit to its group's coordinator, to be committed with the
-// transaction of what it has written (KafkaProducer.sendOffsetsToTransaction, TxnOffsetCommit). A member that has lost a
-// partition since, or that the group has replaced, is refused (KIP-447).
-func (s *servers) offerOffsets(now sim.Time, i memberID) (wait time.Duration, how offer) {
+// sendOffsetsToTransaction sends the offsets that a member has consumed since its last commit to
+// the group coordinator, to be committed with the member's transaction
+// (KafkaProducer.sendOffsetsToTransaction, TxnOffsetCommit). A member that has since lost a
+// partition or been replaced is rejected (KIP-447).
+func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.Duration, outcome txnOffsetResult) {
 	m := &s.cluster.consumers.members[i]
 	g := &s.cluster.consumers.groups[m.group]
-	later := max(m.config.Config.RetryBackoff, markersWait)
-	request, err := m.machine.CommitRequest()
+	backoff := max(m.config.Config.RetryBackoff, concurrentTxnBackoff)
+	request, err := m.stateMachine.CommitRequest()
 	switch {
-	case m.spoiled || m.failed || m.machine.HasStaleAssignment(): // kgo's GroupTransactSession aborts when partitions are revoked
-		return 0, offerRefused
-	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || s.saysNothing(g.coordinator, m.node) || !s.net.processes[g.coordinator].up):
-		return later, offerLater
+	case m.mustAbort || m.hasFailed || m.stateMachine.HasStaleAssignment(): // kgo's GroupTransactSession aborts when partitions are revoked
+		return 0, txnOffsetsRejected
+	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || s.isUnresponsiveTo(g.coordinator, m.node) || !s.net.processes[g.coordinator].up):
+		return backoff, txnOffsetsRetry
 	case err != groups.NoGroupError:
-		return 0, offerRefused
+		return 0, txnOffsetsRejected
 	}
-	// The offsets' partition joins the transaction like any other (CoordinatorRuntime.maybeStartTransactionVerification).
-	t := &s.cluster.transactions.of[m.writer]
-	if t.decided { // CONCURRENT_TRANSACTIONS
-		return markersWait, offerLater
+	// The offsets partition is added to the transaction like any other partition
+	// (CoordinatorRuntime.maybeStartTransactionVerification).
+	t := &s.cluster.transactions.byProducer[m.producer]
+	if t.completing { // CONCURRENT_TRANSACTIONS: the previous transaction is completing
+		return concurrentTxnBackoff, txnOffsetsRetry
 	}
-	if t.began == sim.Never {
-		if _, standing := s.coordinator(now, m.writer, g.coordinator); standing != coordinates {
-			return later, offerLater
+	if t.startedAt == sim.Never {
+		if _, status := s.txnCoordinator(now, m.producer, g.coordinator); status != txnCoordinatorReady {
+			return backoff, txnOffsetsRetry
 		}
 		t.begin(now)
 	}
-	s.group(now, m.group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+	s.stepCoordinator(now, m.group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		err, out = machine.OnCommit(now, request, out)
 		return out
 	})
-	lead := &s.cluster.replicas[s.cluster.replicaOn(g.partition, int(g.coordinator))]
+	leader := &s.cluster.replicas[s.cluster.replicaOn(g.offsetsPartition, int(g.coordinator))]
 	switch {
 	case err == groups.RebalanceInProgress, err == groups.CoordinatorLoading, err == groups.NotCoordinator, err == groups.CoordinatorNotAvailable,
-		err == groups.NoGroupError && !s.takes(lead):
-		return later, offerLater
+		err == groups.NoGroupError && !s.canCommitWrites(leader):
+		return backoff, txnOffsetsRetry
 	case err != groups.NoGroupError:
-		return 0, offerRefused
+		return 0, txnOffsetsRejected
 	}
-	t.offsets, t.written = append(t.offsets[:0], m.offered...), offsetsMark{}
-	return s.exchange(now, m.node, g.coordinator) + s.replication(lead), offerTaken
+	t.offsets, t.offsetsLocation = append(t.offsets[:0], m.txnOffsets...), txnOffsetsLocation{}
+	return s.drawRequestRoundTrip(now, m.node, g.coordinator) + s.drawReplicationDelay(leader), txnOffsetsAccepted
 }
 
-// markOffsets ends a transaction at the partition of __consumer_offsets that has its offsets, and returns when to look
-// again. They count when they are committed there; whoever asks for them waits until then (unstable).
-func (s *servers) markOffsets(now sim.Time, i producerID) (again time.Duration) {
-	t := &s.cluster.transactions.of[i]
-	if !t.commits {
+// completeTxnOffsets advances the completion of a transaction on its __consumer_offsets partition
+// and returns the delay until the next attempt. The offsets take effect once they are committed
+// there, and OffsetFetch requests wait until then (hasUnstableOffsets).
+func (s *servers) completeTxnOffsets(now sim.Time, i producerID) (retryDelay time.Duration) {
+	t := &s.cluster.transactions.byProducer[i]
+	if !t.committing {
 		t.offsets = t.offsets[:0]
 		return 0
 	}
-	group := s.cluster.consumers.members[s.plan.producers[i].member].group
+	group := s.cluster.consumers.members[s.topology.producers[i].member].group
 	g := &s.cluster.consumers.groups[group]
-	lead, led := s.cluster.highWatermark(g.partition)
+	leader, hasLeader := s.cluster.leaderOf(g.offsetsPartition)
 	switch {
-	case !led || !s.takes(lead):
-		return markerRetry
-	case t.written.end == 0 || t.written.epoch != lead.epoch:
-		content := commitContent{group: int32(group), offsets: slices.Clone(t.offsets), version: -1}
-		s.appendOffsets(now, s.cluster.replicaOn(g.partition, int(lead.broker)), content, commitBatchBytes+offsetRecordBytes*int32(len(t.offsets)))
-		s.wakeFetchers(now)
-		t.written = offsetsMark{lead.epoch, lead.log.end}
-		return s.replication(lead)
-	case lead.leader.HW < t.written.end:
-		return markersWait
+	case !hasLeader || !s.canCommitWrites(leader):
+		return txnRetryBackoff
+	case t.offsetsLocation.end == 0 || t.offsetsLocation.epoch != leader.leaderEpoch:
+		content := commitRecord{group: int32(group), offsets: slices.Clone(t.offsets), version: -1}
+		s.appendToOffsetsTopic(now, s.cluster.replicaOn(g.offsetsPartition, int(leader.broker)), content, commitBatchBytes+offsetRecordBytes*int32(len(t.offsets)))
+		s.completeReplicaFetches(now)
+		t.offsetsLocation = txnOffsetsLocation{leader.leaderEpoch, leader.log.end}
+		return s.drawReplicationDelay(leader)
+	case leader.leaderState.HW < t.offsetsLocation.end:
+		return concurrentTxnBackoff
 	}
-	if g.coordinator == lead.broker {
+	if g.coordinator == leader.broker {
 		for _, f := range t.offsets {
-			g.committed[f.flat] = f.offset
+			g.committedOffsets[f.flatPartition] = f.offset
 		}
 	}
 	t.offsets = t.offsets[:0]
 	return 0
 }
 
-// unstable says whether a transaction is open that has offsets of partitions that somebody asks for: who reads what is
-// committed has to wait for its end (UNSTABLE_OFFSET_COMMIT).
-func (s *servers) unstable(m *message) bool {
-	asks := &s.cluster.consumers.members[s.memberOf(m.from)]
-	if len(s.cluster.transactions.of) == 0 || !asks.config.Config.ReadCommitted {
+// hasUnstableOffsets reports whether an open transaction holds offsets for any partition in an
+// OffsetFetch request. A read_committed consumer must then wait for the transaction to end
+// (UNSTABLE_OFFSET_COMMIT).
+func (s *servers) hasUnstableOffsets(m *message) bool {
+	requester := &s.cluster.consumers.members[s.memberOf(m.from)]
+	if len(s.cluster.transactions.byProducer) == 0 || !requester.config.Config.ReadCommitted {
 		return false
 	}
-	gp := &s.plan.groups[asks.group]
-	for i := gp.first; i < gp.first+gp.count; i++ {
-		if writer := s.cluster.consumers.members[i].writer; writer >= 0 {
-			for _, f := range s.cluster.transactions.of[writer].offsets {
-				if slices.ContainsFunc(m.parts, func(p part) bool { return p.flat == f.flat }) {
+	gp := &s.topology.groups[requester.group]
+	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
+		if producer := s.cluster.consumers.members[i].producer; producer >= 0 {
+			for _, f := range s.cluster.transactions.byProducer[producer].offsets {
+				if slices.ContainsFunc(m.parts, func(p partitionData) bool { return p.groupPartition == f.flatPartition }) {
 					return true
 				}
 			}

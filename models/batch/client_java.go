@@ -8,146 +8,150 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A javaClient is what a Java member knows of its connections, one a broker, on which it
-// fetches and asks what any broker knows (ClusterConnectionStates). It has another one to
-// its coordinator.
+// A javaClient holds the connection states of a Java consumer (ClusterConnectionStates). There is
+// one connection per broker, used for fetches and for requests that any broker can answer. The
+// connection to the coordinator is separate.
 type javaClient struct {
-	nodes  []javaNode
-	asked  nodeID // broker that has the metadata request, or -1
-	finder nodeID // broker that has been asked for the coordinator, or -1
-	draws  rng.Stream
+	conns                 []javaConn
+	metadataBroker        nodeID // broker with the pending Metadata request, or -1
+	findCoordinatorBroker nodeID // broker with the pending FindCoordinator request, or -1
+	random                rng.Stream
 }
 
-// A javaNode is the connection to one broker.
-type javaNode struct {
-	inc      incarnation // incarnation of the broker that it leads to, or notConnected
-	heard    bool        // something has been answered on it
-	unnamed  bool        // metadata does not name the broker
-	tried    sim.Time    // last attempt to connect, or end of a connection
-	retryAt  sim.Time    // no attempt before
-	failures int32       // connections in a row that have ended without an answer
-	dials    int32       // of them, those that were never made
+// A javaConn is the state of a Java consumer's connection to one broker.
+type javaConn struct {
+	incarnation     incarnation // incarnation of the connected broker, or notConnected
+	hasResponded    bool        // a response has arrived on this connection
+	isUnlisted      bool        // the broker is missing from the client's metadata
+	lastAttemptAt   sim.Time    // time of the last connection attempt or disconnect
+	retryAt         sim.Time    // earliest time of the next connection attempt
+	failures        int32       // consecutive connections that closed without a response
+	connectFailures int32       // consecutive connection attempts that failed
 }
 
-// forget makes it the client of a process that starts.
-func (j *javaClient) forget() {
-	j.asked, j.finder = -1, -1
-	for b := range j.nodes {
-		j.nodes[b] = javaNode{inc: notConnected}
+// reset clears all connection state, as when the consumer's process starts.
+func (j *javaClient) reset() {
+	j.metadataBroker, j.findCoordinatorBroker = -1, -1
+	for b := range j.conns {
+		j.conns[b] = javaConn{incarnation: notConnected}
 	}
 }
 
-// answered is an answer from broker b.
-func (j *javaClient) answered(b nodeID) {
-	if n := &j.nodes[b]; n.inc != notConnected {
-		n.heard, n.failures, n.dials = true, 0, 0
+// onResponse marks the connection to broker b as ready and clears its failure counts.
+func (j *javaClient) onResponse(b nodeID) {
+	if n := &j.conns[b]; n.incarnation != notConnected {
+		n.hasResponded, n.failures, n.connectFailures = true, 0, 0
 	}
 }
 
-// closed is the end of the connection to broker b, or of the attempt to make one.
-func (j *javaClient) closed(now sim.Time, b nodeID, c *scenario.ConsumerConfig) {
-	n := &j.nodes[b]
-	if n.inc == notConnected {
+// onDisconnect handles a closed connection or failed connection attempt to broker b, and starts the
+// reconnect backoff.
+func (j *javaClient) onDisconnect(now sim.Time, b nodeID, c *scenario.ConsumerConfig) {
+	n := &j.conns[b]
+	if n.incarnation == notConnected {
 		return
 	}
-	if n.heard {
-		n.dials = 0
+	if n.hasResponded {
+		n.connectFailures = 0
 	} else {
-		n.dials++
+		n.connectFailures++
 	}
-	n.inc, n.heard, n.tried = notConnected, false, now
-	n.retryAt = now.Add(producer.BackOff(&j.draws, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.failures))
+	n.incarnation, n.hasResponded, n.lastAttemptAt = notConnected, false, now
+	n.retryAt = now.Add(producer.BackOff(&j.random, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.failures))
 	n.failures++
 }
 
-// hear lets a Java member notice that its connection to broker b has ended, if its machine
-// knows.
-func (cl *clients) hear(now sim.Time, m *memberState, b nodeID) {
-	if n := &m.java.nodes[b]; n.inc != notConnected && cl.ended(m.node, b, n.inc) {
-		m.java.closed(now, b, &m.config.Config)
+// detectDisconnect closes a Java consumer's connection to broker b if the broker's process has
+// exited and the consumer's machine can detect the exit.
+func (cl *clients) detectDisconnect(now sim.Time, m *memberState, b nodeID) {
+	if n := &m.java.conns[b]; n.incarnation != notConnected && cl.hasBrokerExited(m.node, b, n.incarnation) {
+		m.java.onDisconnect(now, b, &m.config.Config)
 	}
 }
 
-// anyNode is the broker that a Java member asks what any of them knows, or -1 if it has just
-// failed at all of them.
-func (cl *clients) anyNode(now sim.Time, m *memberState) nodeID {
+// leastLoadedBroker returns the broker to which a Java consumer sends a request that any broker can
+// answer, or -1 if all brokers are unlisted or in reconnect backoff.
+func (cl *clients) leastLoadedBroker(now sim.Time, m *memberState) nodeID {
 	j := &m.java
-	return nodeID(kafka.LeastLoadedNode(len(j.nodes), j.draws.IntN(len(j.nodes)), func(i int) kafka.NodeView {
-		cl.hear(now, m, nodeID(i))
-		n := &j.nodes[i]
-		if n.unnamed {
-			return kafka.NodeView{Barred: true}
+	return nodeID(kafka.LeastLoadedNode(len(j.conns), j.random.IntN(len(j.conns)), func(i int) kafka.NodeView {
+		cl.detectDisconnect(now, m, nodeID(i))
+		n := &j.conns[i]
+		if n.isUnlisted {
+			return kafka.NodeView{Unavailable: true}
 		}
-		v := kafka.NodeView{Ready: n.heard, Connecting: n.inc != notConnected && !n.heard, Tried: n.tried, Barred: now < n.retryAt}
-		if m.sources[i].inFlight {
+		v := kafka.NodeView{Ready: n.hasResponded, Connecting: n.incarnation != notConnected && !n.hasResponded, LastAttempt: n.lastAttemptAt, Unavailable: now < n.retryAt}
+		if m.fetchSources[i].inFlight {
 			v.InFlight = 1
 		}
 		return v
 	}))
 }
 
-// callNode is a Java member using its connection to broker b. A new one costs two round
-// trips, TCP's and that of ApiVersions.
-func (cl *clients) callNode(now sim.Time, m *memberState, b nodeID) line {
-	cl.hear(now, m, b)
-	n := &m.java.nodes[b]
-	to := line{broker: b, conn: -1, ready: now, patience: m.config.Config.RequestTimeout}
-	if n.inc == notConnected {
-		n.inc, n.tried = cl.net.incarnation(b), now
+// useJavaConn returns a Java consumer's connection to broker b, and opens it if necessary. A new
+// connection costs two round trips: the TCP handshake and ApiVersions.
+func (cl *clients) useJavaConn(now sim.Time, m *memberState, b nodeID) brokerConn {
+	cl.detectDisconnect(now, m, b)
+	n := &m.java.conns[b]
+	to := brokerConn{broker: b, conn: -1, readyAt: now, requestTimeout: m.config.Config.RequestTimeout}
+	if n.incarnation == notConnected {
+		n.incarnation, n.lastAttemptAt = cl.net.incarnationOf(b), now
 		for range 4 {
-			to.ready = to.ready.Add(cl.net.delayBetween(m.node, b, int32(m.node)))
+			to.readyAt = to.readyAt.Add(cl.net.drawOneWayDelay(m.node, b, int32(m.node)))
 		}
 	}
-	if !n.heard && cl.silent(m.node, b) {
+	if !n.hasResponded && cl.wouldDialTimeOut(m.node, b) {
 		c := &m.config.Config
-		to.dial = producer.BackOff(&m.java.draws, scenario.Java, c.ConnectTimeout, c.ConnectTimeoutMax, n.dials)
-		to.patience = min(to.patience, to.dial)
+		to.dialTimeout = producer.BackOff(&m.java.random, scenario.Java, c.ConnectTimeout, c.ConnectTimeoutMax, n.connectFailures)
+		to.requestTimeout = min(to.requestTimeout, to.dialTimeout)
 	}
-	to.inc = n.inc
+	to.incarnation = n.incarnation
 	return to
 }
 
-// callSource is a member using its connection for fetches from broker b.
-func (cl *clients) callSource(now sim.Time, m *memberState, b nodeID) line {
-	if m.franzGo() {
-		return cl.reach(now, m.node, b, &m.sources[b].peer)
+// useFetchConn returns the connection on which a consumer fetches from broker b, and opens it if
+// necessary.
+func (cl *clients) useFetchConn(now sim.Time, m *memberState, b nodeID) brokerConn {
+	if m.isFranzGo() {
+		return cl.useKgoConn(now, m.node, b, &m.fetchSources[b].conn)
 	}
-	return cl.callNode(now, m, b)
+	return cl.useJavaConn(now, m, b)
 }
 
-// nodeLost ends a Java member's connection to broker b, and the requests on it.
-func (cl *clients) nodeLost(now sim.Time, i memberID, b nodeID) {
+// onJavaConnLost closes a Java consumer's connection to broker b and fails the requests in flight
+// on it.
+func (cl *clients) onJavaConnLost(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	m.java.closed(now, b, &m.config.Config)
-	cl.sourceFailed(now, i, b)
-	if m.java.asked == b {
-		cl.metadataFailed(now, m.node, cl.metadataAsked[m.node])
+	m.java.onDisconnect(now, b, &m.config.Config)
+	cl.onConsumerFetchFailed(now, i, b)
+	if m.java.metadataBroker == b {
+		cl.onMetadataFailed(now, m.node, cl.metadataRequestNumbers[m.node])
 	}
-	if m.java.finder == b {
-		m.java.finder = -1
-		cl.engine.Schedule(now.Add(m.config.Config.RetryBackoff), evFindRetry, m.node, m.finding)
-	}
-}
-
-// learnNodes takes over the brokers that an answer of broker from names. The first answer
-// comes from a bootstrap server: the connection to that is none of the brokers'.
-func (cl *clients) learnNodes(m *memberState, from nodeID) {
-	m.java.answered(from)
-	m.java.asked = -1
-	if m.metadata.answered < 0 {
-		m.java.forget()
-	}
-	none := cl.namesNone(from)
-	for b := range m.java.nodes {
-		m.java.nodes[b].unnamed = !none && !cl.names(from, nodeID(b))
+	if m.java.findCoordinatorBroker == b {
+		m.java.findCoordinatorBroker = -1
+		cl.engine.Schedule(now.Add(m.config.Config.RetryBackoff), evFindCoordinatorRetry, m.node, m.findCoordinatorID)
 	}
 }
 
-// dialCoordinator addresses a member's message to its coordinator, to which it may have to
-// connect through a cut.
-func (cl *clients) dialCoordinator(m *memberState, msg *message) {
-	msg.toInc = m.coordinatorInc
-	if !m.coordinatorHeard && cl.silent(m.node, msg.to) {
-		msg.dial = m.config.Config.ConnectTimeout
+// updateJavaBrokers updates a Java consumer's broker list from a metadata response sent by broker
+// from. The first response comes from a bootstrap server, whose connection is not reused as a
+// broker connection.
+func (cl *clients) updateJavaBrokers(m *memberState, from nodeID) {
+	m.java.onResponse(from)
+	m.java.metadataBroker = -1
+	if m.metadata.lastResponseAt < 0 {
+		m.java.reset()
+	}
+	none := cl.listsNoBrokers(from)
+	for b := range m.java.conns {
+		m.java.conns[b].isUnlisted = !none && !cl.listsBroker(from, nodeID(b))
+	}
+}
+
+// addressToCoordinator addresses a consumer's message to its coordinator. If the connection is not
+// established yet and the coordinator is unreachable, the message gets the connect timeout.
+func (cl *clients) addressToCoordinator(m *memberState, msg *message) {
+	msg.toIncarnation = m.coordinatorIncarnation
+	if !m.hasCoordinatorResponded && cl.wouldDialTimeOut(m.node, msg.to) {
+		msg.connectTimeout = m.config.Config.ConnectTimeout
 	}
 }

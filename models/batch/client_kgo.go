@@ -7,122 +7,124 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// kgoIdle is when kgo closes an idle connection (config.go connIdleTimeout).
-const kgoIdle = 30 * time.Second
+// kgoConnIdleTimeout is the time after which franz-go closes an idle connection (config.go
+// connIdleTimeout).
+const kgoConnIdleTimeout = 30 * time.Second
 
-// A kgoClient is what every franz-go client has, a producer's and a member's, to ask what
-// any broker knows.
+// A kgoClient holds the state that a franz-go producer or consumer needs for requests that any
+// broker can answer, such as Metadata.
 type kgoClient struct {
-	rotation
-	// By broker: the connection for all but fetches, produce requests and what may wait
-	// at a broker.
-	peers []peer
+	brokerRotation
+	// conns holds the general-purpose connection to each broker. It carries all requests except
+	// fetches, produce requests and requests that may block at the broker.
+	conns []kgoConn
 
-	asked nodeID   // broker that has the metadata request
-	tries int32    // of it that came to nothing
-	since sim.Time // its first try
+	metadataBroker   nodeID   // broker with the pending Metadata request
+	metadataFailures int32    // failed attempts of the current Metadata request
+	firstAttemptAt   sim.Time // time of the first attempt of the current Metadata request
 
-	backOff, backOffMax time.Duration
-	patience            time.Duration // with an answer
-	dial                time.Duration // how long it tries to make a connection
+	retryBackoff, retryBackoffMax time.Duration
+	requestTimeout                time.Duration // how long the client waits for a response
+	dialTimeout                   time.Duration // how long the client tries to connect
 }
 
-// forget makes it the client of a process that starts.
-func (k *kgoClient) forget(brokers int) {
-	k.rotation.forget(brokers)
-	for b := range k.peers {
-		k.peers[b].inc = notConnected
+// reset clears the broker rotation and all connections, as when the client's process starts.
+func (k *kgoClient) reset(brokers int) {
+	k.brokerRotation.reset(brokers)
+	for b := range k.conns {
+		k.conns[b].incarnation = notConnected
 	}
 }
 
-// kgo is a node's client if that is franz-go's, else nil.
-func (cl *clients) kgo(node nodeID) *kgoClient {
+// kgoClientOf returns the franz-go client on node, or nil if the node uses another client library.
+func (cl *clients) kgoClientOf(node nodeID) *kgoClient {
 	switch {
-	case cl.net.library(node) != scenario.FranzGo:
+	case cl.net.clientLibrary(node) != scenario.FranzGo:
 		return nil
-	case int(node) >= cl.plan.memberAt:
+	case int(node) >= cl.topology.firstMemberNode:
 		return &cl.cluster.consumers.members[cl.memberOf(node)].kgo
 	default:
-		return &cl.cluster.producer[cl.producerOf(node)].kgo
+		return &cl.cluster.producers[cl.producerOf(node)].kgo
 	}
 }
 
-// A peer is a kgo client's connection to a broker. kgo reads from a connection only
-// while it waits for an answer on it, so that it does not hear a broker close one that
-// is idle: the next request is lost with it (pkg/kgo/broker.go loadConnection,
-// handleResps).
-type peer struct {
-	inc  incarnation // incarnation of the broker that it leads to, or notConnected
-	used sim.Time
+// A kgoConn is a franz-go client's connection to a broker. franz-go reads from a connection only
+// while it waits for a response, so it does not notice when a broker closes an idle connection, and
+// the next request on it fails (pkg/kgo/broker.go loadConnection, handleResps).
+type kgoConn struct {
+	incarnation incarnation // incarnation of the connected broker, or notConnected
+	lastUsedAt  sim.Time
 }
 
-// open says whether kgo has the connection, or believes so.
-func (p *peer) open(now sim.Time) bool {
-	return p.inc != notConnected && now.Sub(p.used) <= kgoIdle
+// isOpen reports whether franz-go considers the connection open. The broker may already have closed
+// it.
+func (p *kgoConn) isOpen(now sim.Time) bool {
+	return p.incarnation != notConnected && now.Sub(p.lastUsedAt) <= kgoConnIdleTimeout
 }
 
-// reach is a kgo client using its connection to broker b. A new one costs two round trips,
-// TCP's and that of ApiVersions. kgo tries twice to make one before the request has
-// failed (broker.go handleReq), so that a machine which says nothing costs it twice as
-// long. A frozen process accepts the connection, but does not answer ApiVersions.
-func (cl *clients) reach(now sim.Time, node, b nodeID, p *peer) line {
-	to := line{broker: b, conn: -1, ready: now, patience: cl.kgo(node).patience}
-	if !p.open(now) {
-		p.inc = cl.net.incarnation(b)
+// useKgoConn returns a franz-go client's connection to broker b, and opens it if necessary. A new
+// connection costs two round trips: the TCP handshake and ApiVersions. franz-go tries to connect
+// twice before it fails the request (broker.go handleReq), so an unresponsive machine costs twice
+// the timeout. A paused process accepts the connection but does not answer ApiVersions.
+func (cl *clients) useKgoConn(now sim.Time, node, b nodeID, p *kgoConn) brokerConn {
+	to := brokerConn{broker: b, conn: -1, readyAt: now, requestTimeout: cl.kgoClientOf(node).requestTimeout}
+	if !p.isOpen(now) {
+		p.incarnation = cl.net.incarnationOf(b)
 		for range 4 {
-			to.ready = to.ready.Add(cl.net.delayBetween(node, b, int32(node)))
+			to.readyAt = to.readyAt.Add(cl.net.drawOneWayDelay(node, b, int32(node)))
 		}
-		if cl.silent(node, b) {
-			to.dial = cl.kgo(node).dial
-			to.patience = to.dial
+		if cl.wouldDialTimeOut(node, b) {
+			to.dialTimeout = cl.kgoClientOf(node).dialTimeout
+			to.requestTimeout = to.dialTimeout
 		}
-		to.patience *= 2
+		to.requestTimeout *= 2
 	}
-	p.used = now
-	to.inc = p.inc
+	p.lastUsedAt = now
+	to.incarnation = p.incarnation
 	return to
 }
 
-// silent says whether an attempt to connect to a broker meets neither a port nor a refusal.
-func (cl *clients) silent(node, b nodeID) bool {
-	return !cl.net.processes[b].hostUp || !cl.net.reachable(node, b)
+// wouldDialTimeOut reports whether a connection attempt from node to broker b would be neither
+// accepted nor rejected, because the broker's machine is down or unreachable.
+func (cl *clients) wouldDialTimeOut(node, b nodeID) bool {
+	return !cl.net.processes[b].hostUp || !cl.net.canReach(node, b)
 }
 
-// viaPeer sends a member's message on the connection that its peers stand for, if its
-// client is kgo: behind what the broker has not answered there. An offset commit that waits
-// for a dead follower holds up a look for metadata by seconds, and the answer then names
-// the new leaders. Java has a connection of its own for the coordinator.
-func (cl *clients) viaPeer(now sim.Time, i memberID, id msgID) {
+// attachToKgoConn puts a franz-go consumer's message on its general-purpose connection, behind any
+// unanswered requests. For example, an offset commit that waits for a dead follower delays a
+// metadata request by seconds, and the response then lists the new leaders. It does nothing for
+// Java consumers, which have a separate connection to the coordinator.
+func (cl *clients) attachToKgoConn(now sim.Time, i memberID, id msgID) {
 	m := &cl.cluster.consumers.members[i]
-	if !m.franzGo() {
+	if !m.isFranzGo() {
 		return
 	}
 	msg := &cl.net.messages[id]
-	cl.net.board(id, cl.peerConnection(now, m, msg.to))
-	p := &m.kgo.peers[msg.to]
-	p.inc, p.used = msg.toInc, now
+	cl.net.attachToConnection(id, cl.kgoConnID(now, m, msg.to))
+	p := &m.kgo.conns[msg.to]
+	p.incarnation, p.lastUsedAt = msg.toIncarnation, now
 }
 
-// peerConnection is the connection that a kgo member's peers stand for, another one than
-// before if it has been closed.
-func (cl *clients) peerConnection(now sim.Time, m *memberState, b nodeID) connID {
-	if !m.kgo.peers[b].open(now) {
-		cl.net.hangUp(m.node, b)
+// kgoConnID returns the network ID of a franz-go consumer's general-purpose connection to broker b.
+// If that connection has been closed, a new one replaces it.
+func (cl *clients) kgoConnID(now sim.Time, m *memberState, b nodeID) connID {
+	if !m.kgo.conns[b].isOpen(now) {
+		cl.net.closeConnection(m.node, b)
 	}
-	return cl.net.connection(m.node, b)
+	return cl.net.connectionTo(m.node, b)
 }
 
-// callNext is a kgo client turning to the next broker of its rotation.
-func (cl *clients) callNext(now sim.Time, node nodeID, k *kgoClient) line {
-	b, seed := k.next(cl.plan.brokers)
+// useNextBrokerConn returns a franz-go client's connection to the next broker in its rotation.
+func (cl *clients) useNextBrokerConn(now sim.Time, node nodeID, k *kgoClient) brokerConn {
+	b, seed := k.next(cl.topology.brokerCount)
 	if seed {
-		return cl.reach(now, node, b, &peer{inc: notConnected})
+		return cl.useKgoConn(now, node, b, &kgoConn{incarnation: notConnected})
 	}
 	conn := int32(-1)
-	if int(node) >= cl.plan.memberAt {
-		conn = int32(cl.peerConnection(now, &cl.cluster.consumers.members[cl.memberOf(node)], b))
+	if int(node) >= cl.topology.firstMemberNode {
+		conn = int32(cl.kgoConnID(now, &cl.cluster.consumers.members[cl.memberOf(node)], b))
 	}
-	to := cl.reach(now, node, b, &k.peers[b])
+	to := cl.useKgoConn(now, node, b, &k.conns[b])
 	to.conn = connID(conn)
 	return to
 }

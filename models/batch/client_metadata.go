@@ -9,281 +9,283 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A line is a client's connection to a broker, as it is about to be used.
-type line struct {
-	broker   nodeID
-	inc      incarnation
-	conn     connID        // that keeps a member's requests in order; -1: none
-	ready    sim.Time      // when a request can be written
-	patience time.Duration // how long its answer is waited for
-	dial     time.Duration // as of a message
+// A brokerConn describes the connection on which a client is about to send a request to a broker.
+type brokerConn struct {
+	broker         nodeID
+	incarnation    incarnation
+	conn           connID        // connection that keeps the client's requests in order, or -1
+	readyAt        sim.Time      // earliest time at which the request can be written
+	requestTimeout time.Duration // how long the client waits for the response
+	dialTimeout    time.Duration // connect timeout to set on the message, or 0
 }
 
-// metadataRequest is how many bytes such a request has.
-const metadataRequest = 100
+// metadataRequestBytes is the size of a Metadata request.
+const metadataRequestBytes = 100
 
-// requestMetadata is a client asking for the cluster's metadata: a Java producer asks the
-// broker that its machine has chosen, all others whom they find.
+// requestMetadata starts a client's request for cluster metadata. A Java producer sends it to the
+// broker that its state machine has chosen. All other clients pick a broker themselves.
 func (cl *clients) requestMetadata(now sim.Time, node nodeID, chosen kafka.BrokerID) {
-	if k := cl.kgo(node); k != nil {
-		k.tries, k.since = 0, now
+	if k := cl.kgoClientOf(node); k != nil {
+		k.metadataFailures, k.firstAttemptAt = 0, now
 	}
-	cl.sendMetadata(now, node, chosen)
+	cl.sendMetadataRequest(now, node, chosen)
 }
 
-// sendMetadata is one try.
-func (cl *clients) sendMetadata(now sim.Time, node nodeID, chosen kafka.BrokerID) {
-	cl.metadataAsked[node]++
-	to := cl.metadataLine(now, node, chosen)
+// sendMetadataRequest sends one attempt of a Metadata request and schedules its timeout.
+func (cl *clients) sendMetadataRequest(now sim.Time, node nodeID, chosen kafka.BrokerID) {
+	cl.metadataRequestNumbers[node]++
+	to := cl.chooseMetadataConn(now, node, chosen)
 	id := cl.net.newMessage(msgMetadata, node, to.broker)
-	cl.net.board(id, to.conn)
+	cl.net.attachToConnection(id, to.conn)
 	m := &cl.net.messages[id]
-	m.toInc, m.dial = to.inc, to.dial
-	m.bytes = metadataRequest
-	m.number = cl.metadataAsked[node]
-	cl.engine.Schedule(now.Add(to.patience), evMetadataTimeout, node, m.number)
-	cl.net.send(id, to.ready)
+	m.toIncarnation, m.connectTimeout = to.incarnation, to.dialTimeout
+	m.bytes = metadataRequestBytes
+	m.requestNumber = cl.metadataRequestNumbers[node]
+	cl.engine.Schedule(now.Add(to.requestTimeout), evMetadataTimeout, node, m.requestNumber)
+	cl.net.send(id, to.readyAt)
 }
 
-// metadataLine is whom a client asks: kgo the next broker of its rotation, dead or not, a
-// Java client one that it is connected to if there is any, and a bootstrap server if it has
-// failed everywhere.
-func (cl *clients) metadataLine(now sim.Time, node nodeID, chosen kafka.BrokerID) line {
-	if k := cl.kgo(node); k != nil {
-		to := cl.callNext(now, node, k)
-		k.asked = to.broker
+// chooseMetadataConn returns the connection for a client's next Metadata request. franz-go uses the
+// next broker in its rotation, whether or not that broker is alive. A Java client prefers a
+// connected broker, and falls back to a bootstrap server if all brokers have failed.
+func (cl *clients) chooseMetadataConn(now sim.Time, node nodeID, chosen kafka.BrokerID) brokerConn {
+	if k := cl.kgoClientOf(node); k != nil {
+		to := cl.useNextBrokerConn(now, node, k)
+		k.metadataBroker = to.broker
 		return to
 	}
-	if int(node) >= cl.plan.memberAt {
+	if int(node) >= cl.topology.firstMemberNode {
 		m := &cl.cluster.consumers.members[cl.memberOf(node)]
-		m.java.asked = cl.anyNode(now, m)
-		if m.java.asked < 0 {
-			return cl.bootstrap(now, node, min(m.config.Config.ConnectTimeout, m.config.Config.RequestTimeout))
+		m.java.metadataBroker = cl.leastLoadedBroker(now, m)
+		if m.java.metadataBroker < 0 {
+			return cl.bootstrapConn(now, node, min(m.config.Config.ConnectTimeout, m.config.Config.RequestTimeout))
 		}
-		return cl.callNode(now, m, m.java.asked)
+		return cl.useJavaConn(now, m, m.java.metadataBroker)
 	}
-	p := &cl.cluster.producer[cl.producerOf(node)]
+	p := &cl.cluster.producers[cl.producerOf(node)]
 	if chosen == kafka.NoBroker {
-		return cl.bootstrap(now, node, min(p.config.ConnectTimeout, p.config.RequestTimeout))
+		return cl.bootstrapConn(now, node, min(p.config.ConnectTimeout, p.config.RequestTimeout))
 	}
 	b := nodeID(chosen) - 1
-	return line{broker: b, inc: p.connected[b], conn: cl.net.connection(node, b), ready: now, patience: p.config.RequestTimeout}
+	return brokerConn{broker: b, incarnation: p.connectedIncarnation[b], conn: cl.net.connectionTo(node, b), readyAt: now, requestTimeout: p.config.RequestTimeout}
 }
 
-// bootstrap is a Java client's connection to a bootstrap server, which is none of those to
-// the brokers that metadata names.
-func (cl *clients) bootstrap(now sim.Time, node nodeID, patience time.Duration) line {
-	b := cl.pickBroker(node)
-	return line{broker: b, inc: cl.net.incarnation(b), conn: -1, ready: now, patience: patience}
+// bootstrapConn returns a Java client's connection to a bootstrap server. It is separate from the
+// connections to the brokers listed in metadata.
+func (cl *clients) bootstrapConn(now sim.Time, node nodeID, timeout time.Duration) brokerConn {
+	b := cl.nextBootstrapBroker(node)
+	return brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), conn: -1, readyAt: now, requestTimeout: timeout}
 }
 
-// pickBroker is the next bootstrap server in turn that accepts connections from a client's
-// side of the network; a client finds out by trying, which for a process that is
-// gone costs it a refused connection and no time.
-func (cl *clients) pickBroker(node nodeID) nodeID {
-	n := nodeID(cl.plan.brokers)
+// nextBootstrapBroker returns the next bootstrap server, in round-robin order, that accepts
+// connections. A real client finds it by trial, and a rejected connection to a dead process takes
+// no time.
+func (cl *clients) nextBootstrapBroker(node nodeID) nodeID {
+	n := nodeID(cl.topology.brokerCount)
 	for range n {
 		cl.nextBroker[node] = (cl.nextBroker[node] + 1) % n
 		b := cl.nextBroker[node]
-		if cl.net.processes[b].up && cl.net.serving(b) {
+		if cl.net.processes[b].up && cl.net.isServing(b) {
 			return b
 		}
 	}
 	return cl.nextBroker[node]
 }
 
-// findCoordinator asks a broker for the group's coordinator until one is found.
+// findCoordinator sends a FindCoordinator request for a consumer's group, and schedules retries
+// until a coordinator is found.
 func (cl *clients) findCoordinator(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.coordinator = -1
-	m.findTries++
-	m.finding = m.findTries
-	var to line
-	if m.franzGo() {
-		b := cl.pickBroker(m.node)
-		to = line{broker: b, inc: cl.net.incarnation(b), ready: now, patience: m.config.Config.ConnectTimeout}
+	m.findCoordinatorAttempts++
+	m.findCoordinatorID = m.findCoordinatorAttempts
+	var to brokerConn
+	if m.isFranzGo() {
+		b := cl.nextBootstrapBroker(m.node)
+		to = brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), readyAt: now, requestTimeout: m.config.Config.ConnectTimeout}
 	} else {
-		if b := m.java.finder; b >= 0 { // it has not answered
-			m.java.finder = -1
-			cl.nodeLost(now, i, b)
+		if b := m.java.findCoordinatorBroker; b >= 0 { // the previous request got no response
+			m.java.findCoordinatorBroker = -1
+			cl.onJavaConnLost(now, i, b)
 		}
-		b := cl.anyNode(now, m)
+		b := cl.leastLoadedBroker(now, m)
 		if b < 0 {
-			cl.engine.Schedule(now.Add(m.config.Config.RetryBackoff), evFindRetry, m.node, m.finding)
+			cl.engine.Schedule(now.Add(m.config.Config.RetryBackoff), evFindCoordinatorRetry, m.node, m.findCoordinatorID)
 			return
 		}
-		m.java.finder = b
-		to = cl.callNode(now, m, b)
+		m.java.findCoordinatorBroker = b
+		to = cl.useJavaConn(now, m, b)
 	}
 	id := cl.net.newMessage(msgGroup, m.node, to.broker)
 	msg := &cl.net.messages[id]
-	msg.toInc, msg.dial = to.inc, to.dial
-	msg.sub, msg.call, msg.bytes = groupFind, cl.servers.newCall(), 100
-	msg.number = m.finding
-	cl.engine.Schedule(now.Add(to.patience), evFindRetry, m.node, m.finding)
-	cl.net.send(id, to.ready)
+	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
+	msg.subtype, msg.call, msg.bytes = groupFindCoordinator, cl.servers.newGroupCall(), 100
+	msg.requestNumber = m.findCoordinatorID
+	cl.engine.Schedule(now.Add(to.requestTimeout), evFindCoordinatorRetry, m.node, m.findCoordinatorID)
+	cl.net.send(id, to.readyAt)
 }
 
-// onFindRetry looks for the coordinator again if the look-up is still under way.
-func (cl *clients) onFindRetry(now sim.Time, i memberID, number int64) {
-	if m := &cl.cluster.consumers.members[i]; !m.down && m.finding == number {
+// onFindCoordinatorRetry repeats the coordinator lookup if it is still pending.
+func (cl *clients) onFindCoordinatorRetry(now sim.Time, i memberID, number int64) {
+	if m := &cl.cluster.consumers.members[i]; !m.down && m.findCoordinatorID == number {
 		cl.findCoordinator(now, i)
 	}
 }
 
-// onMetadata is a broker answering with what it knows.
-func (cl *clients) onMetadata(now sim.Time, id msgID) {
+// onMetadataRequest handles a Metadata request at a broker, which responds from its own metadata
+// cache.
+func (cl *clients) onMetadataRequest(now sim.Time, id msgID) {
 	m := &cl.net.messages[id]
 	b := m.to
 	partitions := 0
-	m.views = m.views[:0]
-	for _, t := range cl.topicsOf(m.from) {
-		view := cl.view(int(b), t)[:cl.existing[t]]
+	m.topicMetadata = m.topicMetadata[:0]
+	for _, t := range cl.requestedTopics(m.from) {
+		view := cl.topicMetadata(int(b), t)[:cl.visiblePartitions[t]]
 		partitions += len(view)
-		m.views = append(m.views, view)
+		m.topicMetadata = append(m.topicMetadata, view)
 	}
 	cl.net.reply(id, msgMetadataReply, 60+30*int64(partitions), now)
 }
 
-// view is what a broker tells clients of a topic. It is made when somebody asks and
-// never changed, for answers under way share it: a new registration makes for a new one
-// (learnPartition).
-func (cl *clients) view(b, topic int) []producer.PartitionView {
-	known := &cl.cluster.views[b*len(cl.plan.topics)+topic]
+// topicMetadata returns the partition metadata of a topic as broker b reports it to clients. The
+// slice is built on demand and never modified, because responses in flight share it. It is rebuilt
+// after the broker applies a partition change.
+func (cl *clients) topicMetadata(b, topic int) []producer.PartitionMetadata {
+	known := &cl.cluster.metadataCache[b*len(cl.topology.topics)+topic]
 	if *known != nil {
 		return *known
 	}
-	t := &cl.plan.topics[topic]
-	*known = make([]producer.PartitionView, t.count)
+	t := &cl.topology.topics[topic]
+	*known = make([]producer.PartitionMetadata, t.partitionCount)
 	for k := range *known {
-		q := part{partition: t.first + kafka.PartitionID(k)}
-		cl.servers.hint(&q, b)
-		s := &cl.cluster.state[b*len(cl.plan.partitions)+int(q.partition)]
-		(*known)[k] = producer.PartitionView{Leader: q.leader, Epoch: q.epoch, InSync: s.ISR.Len() >= t.rf}
+		q := partitionData{partition: t.firstPartition + kafka.PartitionID(k)}
+		cl.servers.setLeaderHint(&q, b)
+		s := &cl.cluster.partitionStates[b*len(cl.topology.partitions)+int(q.partition)]
+		(*known)[k] = producer.PartitionMetadata{Leader: q.leader, Epoch: q.leaderEpoch, InSync: s.ISR.Len() >= t.replicationFactor}
 	}
 	return *known
 }
 
-// topicsOf is what a client asks about.
-func (cl *clients) topicsOf(node nodeID) []int {
-	if int(node) < cl.plan.memberAt {
-		p := &cl.cluster.producer[cl.producerOf(node)]
-		cl.oneTopic[0] = p.topic
-		return cl.oneTopic[:]
+// requestedTopics returns the topics for which the client on node requests metadata.
+func (cl *clients) requestedTopics(node nodeID) []int {
+	if int(node) < cl.topology.firstMemberNode {
+		p := &cl.cluster.producers[cl.producerOf(node)]
+		cl.singleTopicBuffer[0] = p.topic
+		return cl.singleTopicBuffer[:]
 	}
-	return cl.plan.spec.Groups[cl.plan.members[int(node)-cl.plan.memberAt].group].Topics
+	return cl.topology.spec.Groups[cl.topology.members[int(node)-cl.topology.firstMemberNode].group].Topics
 }
 
-// onMetadataReply takes the answer to the client.
+// onMetadataReply handles a metadata response at a producer or consumer.
 func (cl *clients) onMetadataReply(now sim.Time, id msgID) {
 	m := &cl.net.messages[id]
 	node, from := m.to, m.from
-	if m.number != cl.metadataAsked[node] {
-		cl.net.free(id)
+	if m.requestNumber != cl.metadataRequestNumbers[node] {
+		cl.net.freeMessage(id)
 		return
 	}
-	cl.metadataAsked[node]++ // no other answer counts
-	if k := cl.kgo(node); k != nil {
-		cl.learnBrokers(k, from)
+	cl.metadataRequestNumbers[node]++ // makes any later response or timeout stale
+	if k := cl.kgoClientOf(node); k != nil {
+		cl.updateKgoBrokers(k, from)
 	}
-	if int(node) >= cl.plan.memberAt {
-		cl.memberMetadata(now, node, m)
-		cl.net.free(id)
+	if int(node) >= cl.topology.firstMemberNode {
+		cl.applyMemberMetadata(now, node, m)
+		cl.net.freeMessage(id)
 		return
 	}
 	i := cl.producerOf(node)
-	view := m.views[0]
-	cl.net.free(id)
-	cl.cluster.producer[i].spread = len(view)
-	cl.nameBrokers(i, from)
-	cl.forgetBrokers(now, i, from)
-	cl.act(now, i, cl.cluster.producer[i].machine.OnMetadata(now, view, cl.effects[:0]))
+	view := m.topicMetadata[0]
+	cl.net.freeMessage(id)
+	cl.cluster.producers[i].knownPartitions = len(view)
+	cl.updateProducerBrokers(i, from)
+	cl.closeUnlistedProducerConns(now, i, from)
+	cl.applyProducerEffects(now, i, cl.cluster.producers[i].stateMachine.OnMetadata(now, view, cl.effects[:0]))
 }
 
-// learnBrokers takes over the brokers that an answer of broker from names; kgo closes its
-// connections to all others (client.go updateBrokers).
-func (cl *clients) learnBrokers(k *kgoClient, from nodeID) {
-	k.known = k.known[:0]
-	for b := range nodeID(cl.plan.brokers) {
-		if cl.names(from, b) {
-			k.known = append(k.known, b)
+// updateKgoBrokers updates a franz-go client's broker list from a metadata response sent by broker
+// from, and closes its connections to unlisted brokers (client.go updateBrokers).
+func (cl *clients) updateKgoBrokers(k *kgoClient, from nodeID) {
+	k.brokers = k.brokers[:0]
+	for b := range nodeID(cl.topology.brokerCount) {
+		if cl.listsBroker(from, b) {
+			k.brokers = append(k.brokers, b)
 		} else {
-			k.peers[b].inc = notConnected
+			k.conns[b].incarnation = notConnected
 		}
 	}
 	k.shuffle()
 }
 
-// nameBrokers tells a producer which brokers an answer of broker from names.
-func (cl *clients) nameBrokers(i producerID, from nodeID) {
-	none := cl.namesNone(from)
-	for b := range nodeID(cl.plan.brokers) {
-		cl.cluster.producer[i].machine.Names(kafka.BrokerID(b+1), none || cl.names(from, b))
+// updateProducerBrokers updates a producer's broker list from a metadata response sent by broker
+// from.
+func (cl *clients) updateProducerBrokers(i producerID, from nodeID) {
+	none := cl.listsNoBrokers(from)
+	for b := range nodeID(cl.topology.brokerCount) {
+		cl.cluster.producers[i].stateMachine.SetBrokerInMetadata(kafka.BrokerID(b+1), none || cl.listsBroker(from, b))
 	}
 }
 
-// namesNone says whether the metadata of broker from names no broker at all, which a Java
-// client does not take over (DefaultMetadataUpdater.handleSuccessfulResponse).
-func (cl *clients) namesNone(from nodeID) bool {
-	for b := range nodeID(cl.plan.brokers) {
-		if cl.names(from, b) {
+// listsNoBrokers reports whether the metadata of broker from has an empty broker list. A Java
+// client ignores such a response (DefaultMetadataUpdater.handleSuccessfulResponse).
+func (cl *clients) listsNoBrokers(from nodeID) bool {
+	for b := range nodeID(cl.topology.brokerCount) {
+		if cl.listsBroker(from, b) {
 			return false
 		}
 	}
 	return true
 }
 
-// names says whether the metadata of broker from names broker b: if that is not fenced, as
-// far as from knows (KRaftMetadataCache.getAliveBrokerNodes).
-func (cl *clients) names(from, b nodeID) bool {
-	return !cl.cluster.peers[int(from)*cl.plan.brokers+int(b)].fenced
+// listsBroker reports whether the metadata of broker from lists broker b, which it does unless it
+// has b marked as fenced (KRaftMetadataCache.getAliveBrokerNodes).
+func (cl *clients) listsBroker(from, b nodeID) bool {
+	return !cl.cluster.brokerViews[int(from)*cl.topology.brokerCount+int(b)].fenced
 }
 
-// metadataFailed is a metadata request that came to nothing.
-func (cl *clients) metadataFailed(now sim.Time, node nodeID, number int64) {
-	if number != cl.metadataAsked[node] {
+// onMetadataFailed handles a Metadata request that failed or timed out.
+func (cl *clients) onMetadataFailed(now sim.Time, node nodeID, number int64) {
+	if number != cl.metadataRequestNumbers[node] {
 		return
 	}
-	cl.metadataAsked[node]++
-	if k := cl.kgo(node); k != nil && cl.metadataAgain(now, node, k) {
+	cl.metadataRequestNumbers[node]++
+	if k := cl.kgoClientOf(node); k != nil && cl.scheduleMetadataRetry(now, node, k) {
 		return
 	}
-	if int(node) >= cl.plan.memberAt {
-		if j := &cl.cluster.consumers.members[cl.memberOf(node)].java; j.asked >= 0 {
-			b := j.asked
-			j.asked = -1
-			cl.nodeLost(now, cl.memberOf(node), b)
+	if int(node) >= cl.topology.firstMemberNode {
+		if j := &cl.cluster.consumers.members[cl.memberOf(node)].java; j.metadataBroker >= 0 {
+			b := j.metadataBroker
+			j.metadataBroker = -1
+			cl.onJavaConnLost(now, cl.memberOf(node), b)
 		}
-		cl.memberMetadataFailed(now, node)
+		cl.onMemberMetadataFailed(now, node)
 		return
 	}
 	i := cl.producerOf(node)
-	if p := &cl.cluster.producer[i]; !p.down {
-		cl.act(now, i, p.machine.OnMetadataFailed(now, cl.effects[:0]))
+	if p := &cl.cluster.producers[i]; !p.down {
+		cl.applyProducerEffects(now, i, p.stateMachine.OnMetadataFailed(now, cl.effects[:0]))
 	}
 }
 
-// kgoMetadataRetries is how often kgo sends a metadata request again, each time to
-// another broker and after a back-off, before it takes it for failed (client.go
-// fetchMetadata).
+// kgoMetadataRetries is the number of times that franz-go retries a Metadata request, each time on
+// another broker and after a backoff, before it gives up (client.go fetchMetadata).
 const kgoMetadataRetries = 3
 
-// metadataAgain lets kgo ask the next broker after a back-off, and reports whether it does
-// (client.go retryable.Request).
-func (cl *clients) metadataAgain(now sim.Time, node nodeID, k *kgoClient) bool {
-	k.peers[k.asked].inc = notConnected
-	wait := producer.BackOff(&k.draws, scenario.FranzGo, k.backOff, k.backOffMax, k.tries)
-	k.tries++
-	if k.tries > kgoMetadataRetries || now.Add(wait).Sub(k.since) > kgoRetryTimeout {
+// scheduleMetadataRetry schedules a franz-go client's next Metadata attempt after a backoff. It
+// returns false if the retries are exhausted (client.go retryable.Request).
+func (cl *clients) scheduleMetadataRetry(now sim.Time, node nodeID, k *kgoClient) bool {
+	k.conns[k.metadataBroker].incarnation = notConnected
+	wait := producer.BackOff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax, k.metadataFailures)
+	k.metadataFailures++
+	if k.metadataFailures > kgoMetadataRetries || now.Add(wait).Sub(k.firstAttemptAt) > kgoRetryTimeout {
 		return false
 	}
-	cl.engine.Schedule(now.Add(wait), evMetadataRetry, node, cl.metadataAsked[node])
+	cl.engine.Schedule(now.Add(wait), evMetadataRetry, node, cl.metadataRequestNumbers[node])
 	return true
 }
 
-// onMetadataRetry ends that back-off.
+// onMetadataRetry resends a franz-go client's Metadata request when its backoff ends.
 func (cl *clients) onMetadataRetry(now sim.Time, node nodeID, number int64) {
-	if number == cl.metadataAsked[node] {
-		cl.sendMetadata(now, node, kafka.NoBroker)
+	if number == cl.metadataRequestNumbers[node] {
+		cl.sendMetadataRequest(now, node, kafka.NoBroker)
 	}
 }

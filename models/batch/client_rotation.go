@@ -2,38 +2,39 @@ package batch
 
 import "github.com/kafkasim/kafkasim/sim/rng"
 
-// A rotation is whom kgo asks what any broker knows: each one that its metadata names, in
-// random order, then one of its seeds, and all over again; each answer with metadata
-// begins anew (client.go broker, updateBrokers). The seeds are all brokers, dead or not.
-type rotation struct {
-	known []nodeID
-	left  []nodeID // to be asked before the next seed, the last one first
-	seed  nodeID
-	draws rng.Stream
+// A brokerRotation is the order in which franz-go picks brokers for requests that any broker can
+// answer: each broker listed in its metadata in random order, then one seed broker, and then the
+// cycle repeats. Every metadata response restarts the cycle (client.go broker, updateBrokers). All
+// brokers serve as seeds, whether or not they are alive.
+type brokerRotation struct {
+	brokers   []nodeID
+	remaining []nodeID // brokers to use before the next seed, taken from the end
+	lastSeed  nodeID
+	random    rng.Stream
 }
 
-// forget makes it the rotation of a process that starts.
-func (r *rotation) forget(brokers int) {
-	r.known, r.left = r.known[:0], r.left[:0]
-	r.seed = nodeID(r.draws.IntN(brokers))
+// reset clears the broker list and picks a random seed broker, as when the client's process starts.
+func (r *brokerRotation) reset(brokers int) {
+	r.brokers, r.remaining = r.brokers[:0], r.remaining[:0]
+	r.lastSeed = nodeID(r.random.IntN(brokers))
 }
 
-// next is whom to ask now. kgo has another connection to a seed than to the same broker
-// under the name that metadata gave it.
-func (r *rotation) next(brokers int) (b nodeID, seed bool) {
-	if n := len(r.left); n > 0 {
-		b, r.left = r.left[n-1], r.left[:n-1]
+// next returns the next broker to use and whether it is used as a seed. franz-go keeps a seed
+// connection separate from its connection to the same broker as listed in metadata.
+func (r *brokerRotation) next(brokers int) (b nodeID, seed bool) {
+	if n := len(r.remaining); n > 0 {
+		b, r.remaining = r.remaining[n-1], r.remaining[:n-1]
 		return b, false
 	}
-	r.seed = (r.seed + 1) % nodeID(brokers)
+	r.lastSeed = (r.lastSeed + 1) % nodeID(brokers)
 	r.shuffle()
-	return r.seed, true
+	return r.lastSeed, true
 }
 
-func (r *rotation) shuffle() {
-	r.left = append(r.left[:0], r.known...)
-	for k := len(r.left) - 1; k > 0; k-- {
-		other := r.draws.IntN(k + 1)
-		r.left[k], r.left[other] = r.left[other], r.left[k]
+func (r *brokerRotation) shuffle() {
+	r.remaining = append(r.remaining[:0], r.brokers...)
+	for k := len(r.remaining) - 1; k > 0; k-- {
+		other := r.random.IntN(k + 1)
+		r.remaining[k], r.remaining[other] = r.remaining[other], r.remaining[k]
 	}
 }

@@ -9,71 +9,76 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// replicaOn is the id of a partition's replica on a broker (from 0), or -1.
+// replicaOn returns the ID of a partition's replica on broker b (counted from 0), or -1 if it has
+// none there.
 func (c *cluster) replicaOn(p kafka.PartitionID, b int) replicaID {
-	for i, id := range c.assigned[p] {
+	for i, id := range c.assignments[p] {
 		if int(id) == b+1 {
-			return replicaID(c.plan.partitions[p].replica + i)
+			return replicaID(c.topology.partitions[p].firstReplica + i)
 		}
 	}
 	return -1
 }
 
-// known is a partition's registration as a broker knows it.
-func (c *cluster) known(b nodeID, p kafka.PartitionID) *kafka.PartitionState {
-	return &c.state[int(b)*len(c.plan.partitions)+int(p)]
+// partitionStateOn returns the state of a partition in the metadata of broker b.
+func (c *cluster) partitionStateOn(b nodeID, p kafka.PartitionID) *kafka.PartitionState {
+	return &c.partitionStates[int(b)*len(c.topology.partitions)+int(p)]
 }
 
-// current says whether a broker's process is the incarnation that the controller
-// has registered, and serves. One that has died, or is starting, is a member of
-// ISRs in name only until its registration strikes it out.
-func (c *cluster) current(b nodeID) bool {
-	return c.net.processes[b].up && c.net.serving(b) && c.net.brokers[b].epoch == c.control.peers[b].epoch
+// isRegisteredProcess reports whether a broker's process is serving and is the incarnation that the
+// controller has registered. A dead or starting broker remains a nominal ISR member until its new
+// registration removes it.
+func (c *cluster) isRegisteredProcess(b nodeID) bool {
+	return c.net.processes[b].up && c.net.isServing(b) && c.net.brokers[b].epoch == c.controlPlane.brokers[b].epoch
 }
 
-// trueMember says whether a leader's knowledge of a follower is of the copy that
-// this one has now: a copy that lost bytes with its machine is known to its leader
-// as what it was, until the leader has heard of the broker's registration.
-func (c *cluster) trueMember(lead, other *replica) bool {
-	b := other.broker
-	return !c.lossy[b] || (c.current(b) && c.peers[int(lead.broker)*c.plan.brokers+int(b)].epoch == c.net.brokers[b].epoch &&
-		lead.leader.ISR.PartitionEpoch >= c.control.image[lead.partition].PartitionEpoch)
+// isFollowerStateCurrent reports whether a leader's view of a follower describes the follower's
+// current log. After a follower loses data with its machine, the leader's view is stale until the
+// leader learns of the broker's new registration.
+func (c *cluster) isFollowerStateCurrent(leader, follower *replica) bool {
+	b := follower.broker
+	return !c.lostData[b] || (c.isRegisteredProcess(b) && c.brokerViews[int(leader.broker)*c.topology.brokerCount+int(b)].epoch == c.net.brokers[b].epoch &&
+		leader.leaderState.ISR.PartitionEpoch >= c.controlPlane.image[leader.partition].PartitionEpoch)
 }
 
-// answers says whether a broker's process runs and is not frozen.
-func (c *cluster) answers(b nodeID) bool { return c.net.processes[b].up && !c.net.processes[b].paused }
+// isResponsive reports whether a broker's process is up and not paused.
+func (c *cluster) isResponsive(b nodeID) bool {
+	return c.net.processes[b].up && !c.net.processes[b].paused
+}
 
-// highWatermark is the HW of a partition's registered leader.
-func (c *cluster) highWatermark(p kafka.PartitionID) (*replica, bool) {
-	s := &c.control.image[p]
+// leaderOf returns a partition's leader replica according to the controller, and whether it has a
+// leader.
+func (c *cluster) leaderOf(p kafka.PartitionID) (*replica, bool) {
+	s := &c.controlPlane.image[p]
 	if s.Leader == kafka.NoReplica {
 		return nil, false
 	}
-	return &c.replicas[c.plan.partitions[p].replica+int(s.Leader)], true
+	return &c.replicas[c.topology.partitions[p].firstReplica+int(s.Leader)], true
 }
 
-// visible is how far a leader lets a consumer read.
-func (c *cluster) visible(rep *replica, config *scenario.ConsumerConfig) kafka.Offset {
+// readableEnd returns the offset up to which a consumer may read from a leader: the last stable
+// offset for read_committed, and otherwise the high watermark.
+func (c *cluster) readableEnd(rep *replica, config *scenario.ConsumerConfig) kafka.Offset {
 	if config.ReadCommitted {
-		return c.transactions.stable(rep.partition, rep.leader.HW)
+		return c.transactions.lastStableOffset(rep.partition, rep.leaderState.HW)
 	}
-	return rep.leader.HW
+	return rep.leaderState.HW
 }
 
-// stateOf is a registration in the story's words.
-func (c *cluster) stateOf(p kafka.PartitionID, s *kafka.PartitionState) eventlog.State {
-	out := eventlog.State{Leader: eventlog.Nobody, Epoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
+// eventLogState converts a partition's state to its event log representation.
+func (c *cluster) eventLogState(p kafka.PartitionID, s *kafka.PartitionState) eventlog.PartitionState {
+	out := eventlog.PartitionState{Leader: eventlog.None, Epoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
 	if s.Leader != kafka.NoReplica {
-		out.Leader = int32(c.assigned[p][s.Leader]) - 1
+		out.Leader = int32(c.assignments[p][s.Leader]) - 1
 	}
 	return out
 }
 
-// leadsNext says whether a broker would lead a partition if its leader died: the first of the
-// other replicas in the ISR.
-func (c *cluster) leadsNext(p kafka.PartitionID, broker nodeID) bool {
-	s := &c.control.image[p]
-	for i, id := range c.assigned[p] {
+// isNextLeader reports whether a broker would be elected if the partition's leader died, that is,
+// whether it holds the first other replica in the ISR.
+func (c *cluster) isNextLeader(p kafka.PartitionID, broker nodeID) bool {
+	s := &c.controlPlane.image[p]
+	for i, id := range c.assignments[p] {
 		if r := kafka.ReplicaIndex(i); r != s.Leader && s.ISR.Has(r) {
 			return nodeID(id)-1 == broker
 		}
@@ -81,11 +86,11 @@ func (c *cluster) leadsNext(p kafka.PartitionID, broker nodeID) bool {
 	return false
 }
 
-// upMembers counts a group's running members.
-func (c *cluster) upMembers(g int) int {
-	gp := &c.plan.groups[g]
+// runningMembers returns the number of members of a group that are up.
+func (c *cluster) runningMembers(g int) int {
+	gp := &c.topology.groups[g]
 	up := 0
-	for i := gp.first; i < gp.first+gp.count; i++ {
+	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
 		if !c.consumers.members[i].down {
 			up++
 		}
@@ -93,53 +98,54 @@ func (c *cluster) upMembers(g int) int {
 	return up
 }
 
-// processedUpTo is a group's position in a partition: its owner's, or what it
-// would begin with.
-func (c *cluster) processedUpTo(g *groupState, flat int32) kafka.Offset {
-	return max(g.processed[flat], 0)
+// processedOffset returns the offset up to which a group has processed a partition, or 0 if it has
+// not started yet.
+func (c *cluster) processedOffset(g *groupState, flat int32) kafka.Offset {
+	return max(g.processedOffsets[flat], 0)
 }
 
-// committedLag is a partition's high watermark minus the group's committed offset.
+// committedLag returns a partition's high watermark minus the group's committed offset.
 func (c *cluster) committedLag(group, flat int) int64 {
-	rep, led := c.highWatermark(c.plan.groups[group].partitions[flat].partition)
-	if committed := max(c.consumers.groups[group].committed[flat], 0); led && rep.hw > committed {
+	rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[flat].partition)
+	if committed := max(c.consumers.groups[group].committedOffsets[flat], 0); hasLeader && rep.hw > committed {
 		return int64(rep.hw - committed)
 	}
 	return 0
 }
 
-// lagNow is a group's lag without its retry topic: high watermark − position, summed over its partitions,
-// and the age of the oldest record below the HW that is not processed.
-func (c *cluster) lagNow(now sim.Time, group int) (lag int64, oldest time.Duration) {
+// currentLag returns a group's lag in records (high watermark minus position, summed over its
+// partitions) and the age of the oldest unprocessed record below the high watermark. The retry
+// topic is excluded.
+func (c *cluster) currentLag(now sim.Time, group int) (lag int64, oldest time.Duration) {
 	g := &c.consumers.groups[group]
-	for flat := range c.plan.groups[group].given {
-		rep, led := c.highWatermark(c.plan.groups[group].partitions[flat].partition)
-		if !led {
+	for flat := range c.topology.groups[group].sourcePartitions {
+		rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[flat].partition)
+		if !hasLeader {
 			continue
 		}
-		if at := c.processedUpTo(g, int32(flat)); rep.hw > at {
+		if at := c.processedOffset(g, int32(flat)); rep.hw > at {
 			lag += int64(rep.hw - at)
-			oldest = max(oldest, c.ageOf(now, rep, at))
+			oldest = max(oldest, c.recordAge(now, rep, at))
 		}
 	}
 	return lag, oldest
 }
 
-// ageOf is how long ago the record at an offset was made.
-func (c *cluster) ageOf(now sim.Time, rep *replica, offset kafka.Offset) time.Duration {
+// recordAge returns the time since the record at offset was created.
+func (c *cluster) recordAge(now sim.Time, rep *replica, offset kafka.Offset) time.Duration {
 	offset = max(offset, rep.log.start)
 	if offset >= rep.log.end {
 		return 0
 	}
-	at := rep.log.position(offset, rep.readHint)
+	at := rep.log.positionOf(offset, rep.readHint)
 	rep.readHint = at
-	e := rep.log.at(at)
-	r := c.batches[e.batch].first
-	for n := offset - e.base; n > 0 && r >= 0; n-- {
+	e := rep.log.entryAt(at)
+	r := c.batches[e.batch].firstRecord
+	for n := offset - e.baseOffset; n > 0 && r >= 0; n-- {
 		r = c.records[r].next
 	}
 	if r < 0 {
 		return 0
 	}
-	return now.Sub(c.records[r].at)
+	return now.Sub(c.records[r].createdAt)
 }

@@ -9,217 +9,225 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A lossWindow is a span of time in which a leader may have acknowledged with
-// acks=1 what its successor does not have.
+// A lossWindow is a time span in which a leader may have acknowledged acks=1 records that its
+// successor does not have.
 type lossWindow struct {
-	from, to sim.Time
-	leader   replicaID         // replica that still takes records, or will; -1: to is final
-	next     kafka.LeaderEpoch // its successor's; when it hears of that, it takes no more
+	from, to       sim.Time
+	oldLeader      replicaID         // replica that may still accept writes; -1 once the window is closed
+	successorEpoch kafka.LeaderEpoch // the old leader stops accepting writes when it learns of this epoch
 }
 
-// A freeze is a span in which the lag rule does not say who may win an election: while a
-// partition's registered ISR is below min ISR, so that its high watermark stands
-// (KAFKA-15583: nothing is committed any more), or while no controller is active; and then
-// until the rule has had the time to find the members that came back.
-type freeze struct {
-	from   sim.Time // when it began; Never: it did not
-	filled sim.Time // since when it is over; Never: it is not
+// A degradedPeriod is a time span in which replica.lag.time.max.ms does not bound the lag of an
+// election winner. It lasts while a partition's committed ISR is below min ISR, so that its high
+// watermark cannot advance (KAFKA-15583), or while no controller is active. Its effect persists
+// until the ISR check has had time to examine the members that rejoined.
+type degradedPeriod struct {
+	startedAt sim.Time // Never if the period has not begun
+	endedAt   sim.Time // Never while the period is ongoing
 }
 
-func neverFrozen() freeze { return freeze{sim.Never, sim.Never} }
+func noDegradedPeriod() degradedPeriod { return degradedPeriod{sim.Never, sim.Never} }
 
-// note takes over whether it is so now. What begins within slack of the last one's end
-// belongs to the same freeze.
-func (f *freeze) note(now sim.Time, under bool, slack time.Duration) {
-	standing := f.from != sim.Never && f.filled == sim.Never
+// update starts or ends the period according to degraded. A period that starts within slack of the
+// previous one's end is merged with it.
+func (f *degradedPeriod) update(now sim.Time, degraded bool, slack time.Duration) {
+	ongoing := f.startedAt != sim.Never && f.endedAt == sim.Never
 	switch {
-	case under && !standing:
-		if !f.matters(now, slack) {
-			f.from = now
+	case degraded && !ongoing:
+		if !f.affectsElection(now, slack) {
+			f.startedAt = now
 		}
-		f.filled = sim.Never
-	case !under && standing:
-		f.filled = now
+		f.endedAt = sim.Never
+	case !degraded && ongoing:
+		f.endedAt = now
 	}
 }
 
-// matters says whether an election now may be won by a replica that has no more
-// than what was committed when the freeze began.
-func (f *freeze) matters(now sim.Time, slack time.Duration) bool {
-	return f.from != sim.Never && (f.filled == sim.Never || now.Sub(f.filled) <= slack)
+// affectsElection reports whether an election at now could be won by a replica that has only the
+// records committed before the period began.
+func (f *degradedPeriod) affectsElection(now sim.Time, slack time.Duration) bool {
+	return f.startedAt != sim.Never && (f.endedAt == sim.Never || now.Sub(f.endedAt) <= slack)
 }
 
-// since is when the freeze began that matters now; Never: none does.
-func (f *freeze) since(now sim.Time, slack time.Duration) sim.Time {
-	if f.matters(now, slack) {
-		return f.from
+// effectiveStart returns the start of the period if it still affects elections at now, and Never
+// otherwise.
+func (f *degradedPeriod) effectiveStart(now sim.Time, slack time.Duration) sim.Time {
+	if f.affectsElection(now, slack) {
+		return f.startedAt
 	}
 	return sim.Never
 }
 
-// A lossSpan is when records were appended that something other than a clean
-// election may have cost.
+// A lossSpan is a range of append times whose records may have been lost.
 type lossSpan struct{ from, to sim.Time }
 
-// nothingLost is a span that holds no instant.
-func nothingLost() lossSpan { return lossSpan{from: sim.Never, to: -1} }
+// emptyLossSpan returns a span that contains no instant.
+func emptyLossSpan() lossSpan { return lossSpan{from: sim.Never, to: -1} }
 
-// holds says whether a batch may have been appended within: one that was sent again,
-// because its first copy had been cut off or its answer was lost, any time from the
-// first append to the last.
-func (s lossSpan) holds(b *batchState) bool { return s.from <= b.again && b.at <= s.to }
+// mayContain reports whether a batch may have been appended within the span. A batch that was
+// resent, because it was truncated or its response was lost, may have been appended at any time
+// between its first and last append.
+func (s lossSpan) mayContain(b *batchState) bool {
+	return s.from <= b.lastAppendAt && b.firstAppendAt <= s.to
+}
 
-// cover widens the span.
-func (s *lossSpan) cover(from, to sim.Time) { s.from, s.to = min(s.from, from), max(s.to, to) }
+// extend widens the span to include [from, to].
+func (s *lossSpan) extend(from, to sim.Time) { s.from, s.to = min(s.from, from), max(s.to, to) }
 
-// lossSlack is how long before an election its winner was caught up at the latest.
-func (c *cluster) lossSlack() time.Duration { return guarantee.Behind(&c.plan.cluster.Config) }
+// maxFollowerLag returns the longest time by which the winner of a clean election can be behind the
+// old leader.
+func (c *cluster) maxFollowerLag() time.Duration {
+	return guarantee.MaxFollowerLag(&c.topology.cluster.Config)
+}
 
-// openLossWindow begins a window at an election, lossSlack before it. Below min ISR
-// the lag rule says nothing of who may win:
+// openLossWindow opens a loss window when a partition's leader changes. Normally the window starts
+// maxFollowerLag before the election. Below min ISR, however, replica.lag.time.max.ms does not
+// bound the winner's lag:
 //
-//   - the ELR keeps who left the ISR, however long ago, for all that is committed
-//     (KIP-966; PartitionChangeBuilder.isValidNewLeader),
-//   - a follower joins the ISR as soon as it has what lies below the high watermark
-//     and not the whole log (Partition.isFollowerInSync), again and again, though the
-//     next check strikes it out again (KAFKA-19996).
+//   - The ELR keeps replicas that left the ISR, however long ago, because they have all committed
+//     records (KIP-966; PartitionChangeBuilder.isValidNewLeader).
+//   - A follower rejoins the ISR as soon as it reaches the high watermark rather than the log end
+//     (Partition.isFollowerInSync). It can do so repeatedly, even though the next check removes it
+//     again (KAFKA-19996).
 //
-// Both have what was committed when the ISR fell below min ISR, and so by the lag
-// rule of then all that was appended lossSlack earlier: the window begins there. A
-// member that is back, and has been for lossSlack, is under the lag rule again.
+// Such replicas have everything that was committed when the ISR fell below min ISR, and therefore
+// everything appended maxFollowerLag before that, which is where the window starts. The lag limit
+// applies again once a member has been back for maxFollowerLag.
 //
-// Nor does the lag rule say anything while the leader waits for the controllers'
-// answer to another ISR: the member that it wants to strike out may win until that is
-// committed, and nobody looks for others (Partition.maybeShrinkIsr passes over a
-// partition with a change in flight). The window then begins lossSlack before the
-// leader asked. Nor while no controller is active, and for lossSlack after that: then it
-// begins lossSlack before the controller was lost.
+// The limit also does not apply while the leader waits for the response to an ISR proposal. The
+// member that it wants to remove can be elected until the change is committed, and other members
+// are not checked (Partition.maybeShrinkIsr skips a partition with a change in flight). The window
+// then starts maxFollowerLag before the proposal. Likewise, while no controller is active and for
+// maxFollowerLag afterwards, the window starts maxFollowerLag before the controller was lost.
 //
-// The window ends when the old leader stops, or hears that it is one no more. Until
-// then it may also begin to take records, where two elections follow each other and it
-// has not even heard of its own.
+// The window closes when the old leader stops or learns that it has been replaced. If two elections
+// follow in quick succession, the old leader may only start accepting writes during the window,
+// because it had not yet learned of its own election.
 func (c *cluster) openLossWindow(now sim.Time, p kafka.PartitionID, before, after *kafka.PartitionState) {
 	if before.Leader == kafka.NoReplica || before.Leader == after.Leader {
 		return
 	}
-	v := &c.observed.partitions[p]
-	slack := c.lossSlack()
-	from := min(now, v.freeze.since(now, slack), c.uncontrolled.since(now, slack), v.asked)
-	v.asked = sim.Never
-	old := replicaID(c.plan.partitions[p].replica + int(before.Leader))
-	window := lossWindow{from: from - sim.Time(slack), to: now, leader: old, next: after.LeaderEpoch}
+	v := &c.metrics.partitions[p]
+	slack := c.maxFollowerLag()
+	from := min(now, v.underMinISRPeriod.effectiveStart(now, slack), c.controllerOutage.effectiveStart(now, slack), v.isrProposedAt)
+	v.isrProposedAt = sim.Never
+	old := replicaID(c.topology.partitions[p].firstReplica + int(before.Leader))
+	window := lossWindow{from: from - sim.Time(slack), to: now, oldLeader: old, successorEpoch: after.LeaderEpoch}
 	if !c.net.processes[c.replicas[old].broker].up {
-		window.leader = -1
+		window.oldLeader = -1
 	}
-	v.windows = append(v.windows, window)
+	v.lossWindows = append(v.lossWindows, window)
 }
 
-// noteProposed remembers since when a partition's registered leader has been asking
-// for another ISR.
-func (c *cluster) noteProposed(now sim.Time, rep *replica) {
-	if v := &c.observed.partitions[rep.partition]; c.control.image[rep.partition].Leader == rep.index {
-		v.asked = min(v.asked, now)
-		v.broken = min(v.broken, now)
-	}
-}
-
-// noteUnclean notes an unclean election: its winner may lack whatever was appended
-// since replicas first fell out of step. Until then all were in an ISR of all, so
-// that by the lag rule each had what was appended lossSlack earlier; what a machine
-// or a disk took of them is in the span of lost copies.
-func (c *cluster) noteUnclean(now sim.Time, p kafka.PartitionID) {
-	v := &c.observed.partitions[p]
-	c.everUnclean[p] = true
-	v.unclean.cover(min(v.broken, c.uncontrolled.since(now, c.lossSlack()), now)-sim.Time(c.lossSlack()), now)
-}
-
-// noteCopySpan notes that a copy lost records which were first appended from an
-// instant on. Nothing that came after the loss can be gone for it: the copy is known
-// not to have that, and wins no election but one with a window of its own.
-func (c *cluster) noteCopySpan(p kafka.PartitionID, from, now sim.Time) {
-	v := &c.observed.partitions[p]
-	v.copies = append(v.copies, lossSpan{from, now})
-}
-
-// lostWithCopy says whether a batch may have been appended in a span of a lost copy.
-func (v *partitionWatch) lostWithCopy(b *batchState) bool {
-	return slices.ContainsFunc(v.copies, func(s lossSpan) bool { return s.holds(b) })
-}
-
-// noteInSync notes that the registered leader asks for nothing and has found all
-// members of the ISR in sync.
-func (c *cluster) noteInSync(rep *replica) {
-	if c.control.image[rep.partition].Leader == rep.index {
-		c.observed.partitions[rep.partition].asked = sim.Never
+// trackISRProposal stores the time since which a partition's current leader has been proposing an
+// ISR change.
+func (c *cluster) trackISRProposal(now sim.Time, rep *replica) {
+	if v := &c.metrics.partitions[rep.partition]; c.controlPlane.image[rep.partition].Leader == rep.index {
+		v.isrProposedAt = min(v.isrProposedAt, now)
+		v.outOfSyncSince = min(v.outOfSyncSince, now)
 	}
 }
 
-// closeLossWindows ends the windows of a former leader whose broker has heard of an
-// epoch: those of its successors up to that one.
-func (c *cluster) closeLossWindows(now sim.Time, r replicaID, heard kafka.LeaderEpoch) {
-	v := &c.observed.partitions[c.replicas[r].partition]
-	for i := range v.windows {
-		if window := &v.windows[i]; window.leader == r && window.next <= heard {
-			window.to, window.leader = now, -1
+// trackUncleanElection widens a partition's loss span for an unclean election, whose winner may
+// lack anything appended since replicas first fell out of sync. Before that, all replicas were in
+// the ISR, so each had everything appended maxFollowerLag earlier. Data lost with a machine or disk
+// is covered by trackReplicaDataLoss.
+func (c *cluster) trackUncleanElection(now sim.Time, p kafka.PartitionID) {
+	v := &c.metrics.partitions[p]
+	c.hadUncleanElection[p] = true
+	v.uncleanLoss.extend(min(v.outOfSyncSince, c.controllerOutage.effectiveStart(now, c.maxFollowerLag()), now)-sim.Time(c.maxFollowerLag()), now)
+}
+
+// trackReplicaDataLoss stores that a replica lost records first appended between from and now.
+// Later records are not at risk from this loss: the replica is known not to have them, and any
+// election that it wins has its own loss window.
+func (c *cluster) trackReplicaDataLoss(p kafka.PartitionID, from, now sim.Time) {
+	v := &c.metrics.partitions[p]
+	v.replicaLosses = append(v.replicaLosses, lossSpan{from, now})
+}
+
+// mayBeLostWithReplica reports whether a batch may have been appended during a span whose records a
+// replica lost.
+func (v *partitionMetrics) mayBeLostWithReplica(b *batchState) bool {
+	return slices.ContainsFunc(v.replicaLosses, func(s lossSpan) bool { return s.mayContain(b) })
+}
+
+// trackISRInSync clears the pending proposal time of a partition whose current leader has no
+// proposal in flight and has found all ISR members in sync.
+func (c *cluster) trackISRInSync(rep *replica) {
+	if c.controlPlane.image[rep.partition].Leader == rep.index {
+		c.metrics.partitions[rep.partition].isrProposedAt = sim.Never
+	}
+}
+
+// closeLossWindows closes the windows of former leader r whose successor epochs are at most
+// knownEpoch, the leader epoch that its broker has just learned.
+func (c *cluster) closeLossWindows(now sim.Time, r replicaID, knownEpoch kafka.LeaderEpoch) {
+	v := &c.metrics.partitions[c.replicas[r].partition]
+	for i := range v.lossWindows {
+		if window := &v.lossWindows[i]; window.oldLeader == r && window.successorEpoch <= knownEpoch {
+			window.to, window.oldLeader = now, -1
 		}
 	}
 }
 
-// lossBound is the most acknowledged records of each producer that the faults of
-// this replication can have cost (loss.bound.acked).
+// lossBound returns, for each producer, the maximum number of acknowledged records that the faults
+// in this replication could have lost (loss.bound.acked).
 func (c *cluster) lossBound() []int64 {
-	bound := make([]int64, len(c.plan.spec.Producers))
+	bound := make([]int64, len(c.topology.spec.Producers))
 	now := c.engine.Now()
 	for i := range c.batches {
 		b := &c.batches[i]
-		if b.fate != fateAcked || c.producer[b.producer].config.Acks == acksNone {
+		if b.outcome != batchAcked || c.producers[b.producer].config.Acks == acksNone {
 			continue
 		}
 		if c.mayBeLost(now, b) {
-			c.plan.charge(bound, c.plan.producers[b.producer].producer, int64(b.count))
+			c.topology.attributeRecords(bound, c.topology.producers[b.producer].specIndex, int64(b.recordCount))
 		}
 	}
 	return bound
 }
 
-// checkGone asserts of an acknowledged batch that is not in the final log what
-// boundSheet does of the sums: that a fault of the replication can have cost it.
-func (c *cluster) checkGone(b *batchState) {
+// checkLossIsExplained asserts that a fault in this replication can explain why an acknowledged
+// batch is missing from the final log. It is the per-batch form of the check that total losses stay
+// within lossBound.
+func (c *cluster) checkLossIsExplained(b *batchState) {
 	if !c.mayBeLost(c.engine.Now(), b) {
-		c.violate("%d acknowledged records of %s, appended at %s, are gone, and no fault of the replication can have cost them",
-			b.count, c.partitionName(b.partition), b.at.Sub(sim.Time(prologue)))
+		c.failInvariant("%d acknowledged records of %s, appended at %s, are gone, and no fault of the replication can have cost them",
+			b.recordCount, c.partitionName(b.partition), b.firstAppendAt.Sub(sim.Time(prologueDuration)))
 	}
 }
 
-// mayBeLost says whether a fault of this replication can have cost a batch.
+// mayBeLost reports whether a fault in this replication could have caused the loss of a batch.
 func (c *cluster) mayBeLost(now sim.Time, b *batchState) bool {
-	if b.appended == 0 {
-		// Never appended, and yet acknowledged: taken for a duplicate of a batch
-		// that the client had given up (kgo uses its sequence again).
+	if b.appendCount == 0 {
+		// The batch was acknowledged without being appended: the broker mistook it for a duplicate
+		// of a batch that the client had abandoned (kgo reuses the sequence number).
 		return true
 	}
-	v, unclean := &c.observed.partitions[b.partition], c.everUnclean[b.partition]
-	fate := guarantee.Fate{
-		Unclean: v.unclean.holds(b), Replica: v.lostWithCopy(b), Replicas: c.observed.checks.copies[b.partition].ever || unclean,
-		Replaced: c.replacedWith(now, b), Trusted: !unclean,
+	v, unclean := &c.metrics.partitions[b.partition], c.hadUncleanElection[b.partition]
+	fate := guarantee.RecordHistory{
+		UncleanElection: v.uncleanLoss.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariants.replicaLosses[b.partition].everExceededTolerance || unclean,
+		LeaderReplaced: c.isInLossWindow(now, b), AllElectionsClean: !unclean,
 	}
-	return fate.Loses(c.producer[b.producer].config.Acks)
+	return fate.CanLoseAcked(c.producers[b.producer].config.Acks)
 }
 
-// replacedWith says whether a batch may have been appended within a window of an election.
-func (c *cluster) replacedWith(now sim.Time, b *batchState) bool {
-	return slices.ContainsFunc(c.observed.partitions[b.partition].windows, func(window lossWindow) bool {
+// isInLossWindow reports whether a batch may have been appended within the loss window of an
+// election.
+func (c *cluster) isInLossWindow(now sim.Time, b *batchState) bool {
+	return slices.ContainsFunc(c.metrics.partitions[b.partition].lossWindows, func(window lossWindow) bool {
 		to := window.to
-		if window.leader >= 0 {
-			to = c.stillTakes(now, window.leader)
+		if window.oldLeader >= 0 {
+			to = c.acceptsWritesUntil(now, window.oldLeader)
 		}
-		return lossSpan{window.from, to}.holds(b)
+		return lossSpan{window.from, to}.mayContain(b)
 	})
 }
 
-// stillTakes is until when a leader that has not heard of its successor has taken
-// records: until now, or until it was frozen.
-func (c *cluster) stillTakes(now sim.Time, r replicaID) sim.Time {
+// acceptsWritesUntil returns the last time at which a leader that is unaware of its successor could
+// accept writes: now, or the time when it was paused.
+func (c *cluster) acceptsWritesUntil(now sim.Time, r replicaID) sim.Time {
 	if p := &c.net.processes[c.replicas[r].broker]; p.paused {
 		return p.pausedAt
 	}

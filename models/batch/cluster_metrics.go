@@ -11,297 +11,305 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// tickStep is the sampling step of what changes with time: lag, members, bytes a
-// second. Sampling at fixed steps is unbiased for time-weighted distributions; a
-// maximum between two samples is missed by at most what grows in a step.
-const tickStep = 50 * time.Millisecond
+// sampleInterval is the interval at which lag, group size and throughput are sampled. Sampling at
+// fixed intervals is unbiased for time-weighted distributions. A maximum between two samples is
+// underestimated by at most the growth in one interval.
+const sampleInterval = 50 * time.Millisecond
 
-// observed is what a replication has seen.
-type observed struct {
-	warmupEnds sim.Time
+// runMetrics holds the measurements of one replication.
+type runMetrics struct {
+	warmupEnd sim.Time
 
-	producers  []producerCounts
-	latency    []stats.Sketch // produce.latency, by producer
-	delivery   []stats.Sketch // delivery.latency, by reading
-	reads      []readCounts   // by reading (groupPlan.reading)
-	failover   []stats.Sketch // leader.failover, by topic
-	lagRecords []stats.Sketch // by group
-	lagTime    []stats.Sketch
-	committed  []stats.Sketch
-	members    []stats.Sketch
-	memberTime []time.Duration // by group
-	in, out    []stats.Sketch  // by broker
-	written    []stats.Sketch
-	load       loadMeter
-	lagPeak    []lagPeak // by group
-	acked      int64
-	series     series
-	age        []stats.Sketch // view.age of what is published, by who calls services
+	producers         []producerCounts
+	produceLatency    []stats.Sketch      // produce.latency, per producer
+	deliveryLatency   []stats.Sketch      // delivery.latency, per (group, topic) pair
+	consumption       []consumptionCounts // per (group, topic) pair; see groupInfo.firstSubscription
+	failoverTime      []stats.Sketch      // leader.failover, per topic
+	lagRecords        []stats.Sketch      // indexed by group
+	lagTime           []stats.Sketch
+	committedLag      []stats.Sketch
+	groupSize         []stats.Sketch
+	memberTime        []time.Duration // per group: total running time of its members
+	bytesIn, bytesOut []stats.Sketch  // per broker: bytes per second
+	bytesWritten      []stats.Sketch
+	utilization       utilizationMeter
+	lagPeak           []lagPeak // indexed by group
+	ackedRecords      int64
+	series            timeSeries
+	viewAge           []stats.Sketch // view.age of published records, per service caller
 
-	partitions []partitionWatch
-	topics     []topicCounts
-	groups     []groupCounts
-	checks     checks
-	fencings   int64
-	ticks      int64
+	partitions   []partitionMetrics
+	topics       []topicCounts
+	groups       []groupCounts
+	invariants   invariantState
+	fencingCount int64
+	tickCount    int64
 }
 
-// producerCounts are a producer's records (over its instances).
+// producerCounts holds a producer's record counts, summed over its instances.
 type producerCounts struct {
-	generated, buffer, tooLarge, crashed int64
+	generated, droppedByBuffer, tooLarge, lostInCrash int64
 }
 
-// topicCounts are a topic's control-plane counts.
+// topicCounts holds the number of leader elections and ISR changes in a topic.
 type topicCounts struct {
-	clean, unclean, shrinks, expands int64
+	cleanElections, uncleanElections, isrShrinks, isrExpansions int64
 }
 
-// groupCounts are a group's counts.
+// groupCounts holds the rebalance metrics of a consumer group.
 type groupCounts struct {
-	rebalances int64
-	pause      time.Duration
-	paused     bool
+	rebalances   int64
+	longestPause time.Duration
+	hadPause     bool
 }
 
-// readCounts are what a group read of a topic twice, or late, and what it had to do again or put aside.
-type readCounts struct {
-	duplicated, disordered, retried, deadLettered int64
+// consumptionCounts holds the number of records of one topic that a group processed twice,
+// processed out of order, retried or dead-lettered.
+type consumptionCounts struct {
+	duplicated, outOfOrder, retried, deadLettered int64
 }
 
-// A lagPeak follows a group's lag for its drain time.
-type lagPeak = tally.Peak
+// A lagPeak tracks a group's peak lag in order to measure its drain time.
+type lagPeak = tally.LagPeak
 
-// A partitionWatch is the state of one partition as the ledger of time sees it.
-type partitionWatch struct {
-	faultAt sim.Time // its leader broke then; Never: it did not
-	since   sim.Time // the flags below are true since then
+// A partitionMetrics tracks the availability, stalls and possible data loss of one partition.
+type partitionMetrics struct {
+	leaderFailedAt sim.Time // Never unless a failover is pending
+	healthSince    sim.Time // start of the interval to which the embedded health flags apply
 
-	tally.Standing
+	tally.PartitionHealth
 
-	leaderlessTime, underReplicatedTime, underMinTime, unavailableTime time.Duration
+	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime time.Duration
 
-	waiting   int64    // records that wait for an answer
-	gapFrom   sim.Time // last answer, or when the first record began to wait
-	stall     time.Duration
-	stallFrom sim.Time // when the longest gap began
-	all       bool     // its producers use acks=all
+	unackedRecords    int64    // records that are waiting for an acknowledgement
+	ackGapStart       sim.Time // time of the last acknowledgement, or when the first record began to wait
+	longestStall      time.Duration
+	longestStallStart sim.Time // start of the longest gap between acknowledgements
+	usesAcksAll       bool     // at least one producer of the topic uses acks=all
 
-	freeze       freeze
-	asked        sim.Time // since when its leader asks for another ISR; Never: it does not
-	broken       sim.Time // since when replicas may have fallen out of step; Never: they have not
-	windows      []lossWindow
-	unclean      lossSpan
-	copies       []lossSpan
-	confirmed    batchID // the last batch that acks=all acknowledged
-	confirmedEnd kafka.Offset
+	underMinISRPeriod degradedPeriod
+	isrProposedAt     sim.Time // when the pending ISR proposal was first made, or Never
+	outOfSyncSince    sim.Time // earliest time at which replicas may have been out of sync, or Never
+	lossWindows       []lossWindow
+	uncleanLoss       lossSpan
+	replicaLosses     []lossSpan
+	lastAckedBatch    batchID // the batch with the highest offset acknowledged with acks=all
+	lastAckedEnd      kafka.Offset
 }
 
-// noteGenerated counts a record.
-func (c *cluster) noteGenerated(i producerID) {
-	c.observed.producers[c.plan.producers[i].producer].generated++
+// countGenerated counts a record that producer instance i has generated.
+func (c *cluster) countGenerated(i producerID) {
+	c.metrics.producers[c.topology.producers[i].specIndex].generated++
 }
 
-// noteDropped counts a record that is lost before it was in any batch.
-func (c *cluster) noteDropped(i producerID, id recordID, why producer.Outcome) {
-	c.records[id].next = recordID(recordGone)
-	c.tellDrop(i, id, why)
-	counts := &c.observed.producers[c.plan.producers[i].producer]
-	switch why { //nolint:exhaustive // a record outside of batches has no other end
+// countDropped counts a record that was lost before it was added to a batch.
+func (c *cluster) countDropped(i producerID, id recordID, outcome producer.Outcome) {
+	c.records[id].next = recordID(recordDropped)
+	c.recordDrop(i, id, outcome)
+	counts := &c.metrics.producers[c.topology.producers[i].specIndex]
+	switch outcome { //nolint:exhaustive // a record outside of batches has no other end
 	case producer.OutcomeCrashed:
-		counts.crashed++
+		counts.lostInCrash++
 	case producer.OutcomeTooLarge:
 		counts.tooLarge++
 	default:
-		counts.buffer++
+		counts.droppedByBuffer++
 	}
 }
 
-// recordGone marks a record that no batch has.
-const recordGone int32 = -2
+// recordDropped is stored in record.next to mark a record that never entered a batch.
+const recordDropped int32 = -2
 
-// noteWaiting adds n records that wait for an answer of a partition.
-func (c *cluster) noteWaiting(now sim.Time, p kafka.PartitionID, n int64) {
-	v := &c.observed.partitions[p]
-	if v.waiting == 0 {
-		v.gapFrom = now
+// trackUnacked adds n records to those waiting for an acknowledgement from a partition.
+func (c *cluster) trackUnacked(now sim.Time, p kafka.PartitionID, n int64) {
+	v := &c.metrics.partitions[p]
+	if v.unackedRecords == 0 {
+		v.ackGapStart = now
 	}
-	v.waiting += n
+	v.unackedRecords += n
 }
 
-// noteSettled ends the wait of a batch's records.
-func (c *cluster) noteSettled(now sim.Time, id batchID) {
+// trackBatchCompleted removes the records of an acknowledged or failed batch from those waiting for
+// an acknowledgement.
+func (c *cluster) trackBatchCompleted(now sim.Time, id batchID) {
 	b := &c.batches[id]
-	v := &c.observed.partitions[b.partition]
-	if b.fate == fateAcked {
-		c.closeGap(now, v)
+	v := &c.metrics.partitions[b.partition]
+	if b.outcome == batchAcked {
+		c.closeAckGap(now, v)
 	}
-	v.waiting -= int64(b.count)
-	if v.waiting == 0 && b.fate != fateAcked {
-		c.closeGap(now, v)
+	v.unackedRecords -= int64(b.recordCount)
+	if v.unackedRecords == 0 && b.outcome != batchAcked {
+		c.closeAckGap(now, v)
 	}
 }
 
-// closeGap takes the time without an acknowledgement into the stall.
-func (c *cluster) closeGap(now sim.Time, v *partitionWatch) {
-	from := max(v.gapFrom, c.observed.warmupEnds)
-	if gap := now.Sub(from); gap > v.stall {
-		v.stall, v.stallFrom = gap, from
+// closeAckGap ends the current interval without acknowledgements and updates the partition's
+// longest stall.
+func (c *cluster) closeAckGap(now sim.Time, v *partitionMetrics) {
+	from := max(v.ackGapStart, c.metrics.warmupEnd)
+	if gap := now.Sub(from); gap > v.longestStall {
+		v.longestStall, v.longestStallStart = gap, from
 	}
-	v.gapFrom = now
+	v.ackGapStart = now
 }
 
-// noteAcked takes the latency of a batch's records.
-func (c *cluster) noteAcked(now sim.Time, i producerID, id batchID) {
-	s := &c.observed.latency[c.plan.producers[i].producer]
-	warm := c.observed.warmupEnds
-	if c.plan.producers[i].member < 0 {
-		c.observed.acked += int64(c.batches[id].count)
-		c.scraper.acked(c.plan.producers[i].producer, c.batches[id].count)
+// countAcked counts the records of an acknowledged batch and adds their produce latencies to the
+// metrics.
+func (c *cluster) countAcked(now sim.Time, i producerID, id batchID) {
+	s := &c.metrics.produceLatency[c.topology.producers[i].specIndex]
+	warmupEnd := c.metrics.warmupEnd
+	if c.topology.producers[i].member < 0 {
+		c.metrics.ackedRecords += int64(c.batches[id].recordCount)
+		c.scraper.onAcked(c.topology.producers[i].specIndex, c.batches[id].recordCount)
 	}
-	for r := c.batches[id].first; r >= 0; r = c.records[r].next {
-		if at := c.records[r].at; at >= warm {
+	for r := c.batches[id].firstRecord; r >= 0; r = c.records[r].next {
+		if at := c.records[r].createdAt; at >= warmupEnd {
 			s.Add(int64(now.Sub(at)), 1)
 		}
 	}
 }
 
-// noteProcessed counts a record that a group's application has processed.
-func (c *cluster) noteProcessed(at sim.Time, group int, p *polledRecord) {
+// countProcessed updates the delivery, duplicate and ordering metrics for a record that a group has
+// processed.
+func (c *cluster) countProcessed(at sim.Time, group int, p *polledRecord) {
 	r := &c.records[p.record]
-	read := &c.plan.groups[group].partitions[p.flat]
-	counts := &c.observed.reads[read.reading]
-	bit := uint32(1) << c.plan.groups[group].bit
-	if r.done&bit != 0 {
+	subscribed := &c.topology.groups[group].partitions[p.flatPartition]
+	counts := &c.metrics.consumption[subscribed.subscription]
+	bit := uint32(1) << c.topology.groups[group].bit
+	if r.processedBy&bit != 0 {
 		counts.duplicated++
 		return
 	}
-	r.done |= bit
-	if mask := c.plan.topics[c.plan.partitions[c.batches[p.batch].partition].topic].groupBits; r.done&mask == mask && c.plan.producers[c.batches[p.batch].producer].member < 0 {
-		c.observed.series.countDelivered(at)
+	r.processedBy |= bit
+	if mask := c.topology.topics[c.topology.partitions[c.batches[p.batch].partition].topic].groupMask; r.processedBy&mask == mask && c.topology.producers[c.batches[p.batch].producer].member < 0 {
+		c.metrics.series.countDelivered(at)
 	}
-	if r.at >= c.observed.warmupEnds {
-		c.observed.delivery[read.reading].Add(int64(at.Sub(r.at)), 1)
-		c.meter.delivered(group, p.flat, r.at, at)
+	if r.createdAt >= c.metrics.warmupEnd {
+		c.metrics.deliveryLatency[subscribed.subscription].Add(int64(at.Sub(r.createdAt)), 1)
+		c.partitionMeter.onDelivered(group, p.flatPartition, r.createdAt, at)
 		if int(p.record) < len(c.published) {
-			if x := &c.published[p.record]; x.since > 0 {
-				c.observed.age[x.caller].Add(int64(at.Sub(x.since)), 1)
+			if x := &c.published[p.record]; x.requestStartedAt > 0 {
+				c.metrics.viewAge[x.caller].Add(int64(at.Sub(x.requestStartedAt)), 1)
 			}
 		}
 	}
-	c.stages.read(group, p.batch, at)
+	c.inFlightMeter.onProcessed(group, p.batch, at)
 	g := &c.consumers.groups[group]
-	last := &g.order[read.pair+c.plan.producers[c.batches[p.batch].producer].writer]
+	last := &g.lastDelivered[subscribed.firstOrderingPair+c.topology.producers[c.batches[p.batch].producer].indexInTopic]
 	if p.record < *last {
-		counts.disordered++
-		c.meter.disordered(group, p.flat)
+		counts.outOfOrder++
+		c.partitionMeter.onOutOfOrder(group, p.flatPartition)
 	} else {
 		*last = p.record
 	}
 }
 
-// noteCommitted takes a partition's newly committed registration into the counts. A
-// failover ends with the commit; the time that the controller's record bears, and that
-// stands in a metadata log that is read, is an append linger earlier.
-func (c *cluster) noteCommitted(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
-	topic := c.plan.partitions[change.Partition].topic
-	counts := &c.observed.topics[topic]
+// trackPartitionChange updates the metrics for a newly committed partition change. A failover ends
+// at the commit, which is one append linger later than the record's timestamp in a real metadata
+// log.
+func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
+	topic := c.topology.partitions[change.Partition].topic
+	counts := &c.metrics.topics[topic]
 	after := &change.State
-	c.tellChange(now, change, before)
-	c.meter.changed(now, change, before)
-	c.scraper.changed(now, change, before)
-	c.checkRegistration(change.Partition, before, after)
-	if c.hidden(change.Partition) {
+	c.recordMetadataChange(now, change, before)
+	c.partitionMeter.onPartitionChange(now, change, before)
+	c.scraper.onPartitionChange(now, change, before)
+	c.checkPartitionChange(change.Partition, before, after)
+	if c.isNotYetAdded(change.Partition) {
 		counts = &topicCounts{}
 	}
 	switch change.Election {
 	case kafka.CleanElection, kafka.PreferredElection:
-		counts.clean++
+		counts.cleanElections++
 	case kafka.UncleanElection, kafka.LastKnownLeaderElection:
-		counts.unclean++
-		c.noteUnclean(now, change.Partition)
-		c.observed.partitions[change.Partition].confirmed = noBatch // the winner's log is the truth now
+		counts.uncleanElections++
+		c.trackUncleanElection(now, change.Partition)
+		c.metrics.partitions[change.Partition].lastAckedBatch = noBatch // the new leader's log is now authoritative
 	case kafka.NoElection:
 	}
 	if before.ISR&^after.ISR != 0 {
-		counts.shrinks++
-		c.observed.partitions[change.Partition].broken = min(c.observed.partitions[change.Partition].broken, now)
+		counts.isrShrinks++
+		c.metrics.partitions[change.Partition].outOfSyncSince = min(c.metrics.partitions[change.Partition].outOfSyncSince, now)
 	}
 	if after.ISR&^before.ISR != 0 {
-		counts.expands++
+		counts.isrExpansions++
 	}
-	v := &c.observed.partitions[change.Partition]
-	if v.faultAt != sim.Never && !c.hidden(change.Partition) && after.Leader != kafka.NoReplica && after.LeaderEpoch != before.LeaderEpoch {
-		c.observed.failover[topic].Add(int64(now.Sub(v.faultAt)), 1)
-		c.meter.failedOver(change.Partition, now.Sub(v.faultAt))
-		v.faultAt = sim.Never
+	v := &c.metrics.partitions[change.Partition]
+	if v.leaderFailedAt != sim.Never && !c.isNotYetAdded(change.Partition) && after.Leader != kafka.NoReplica && after.LeaderEpoch != before.LeaderEpoch {
+		c.metrics.failoverTime[topic].Add(int64(now.Sub(v.leaderFailedAt)), 1)
+		c.partitionMeter.onFailover(change.Partition, now.Sub(v.leaderFailedAt))
+		v.leaderFailedAt = sim.Never
 	}
 	if after.LeaderEpoch != before.LeaderEpoch {
 		c.openLossWindow(now, change.Partition, before, after)
 	}
-	c.reassess(now, change.Partition)
+	c.updateAvailability(now, change.Partition)
 }
 
-// noteFault remembers when the leaders on a broker broke.
-func (c *cluster) noteFault(now sim.Time, b nodeID) {
-	if int(b) >= c.plan.brokers {
+// trackBrokerFailure starts the failover clock of each partition that broker b leads.
+func (c *cluster) trackBrokerFailure(now sim.Time, b nodeID) {
+	if int(b) >= c.topology.brokerCount {
 		return
 	}
-	for _, r := range c.hosts[b] {
+	for _, r := range c.brokerReplicas[b] {
 		rep := &c.replicas[r]
-		v := &c.observed.partitions[rep.partition]
-		if c.control.image[rep.partition].Leader == rep.index && v.faultAt == sim.Never {
-			v.faultAt = now
+		v := &c.metrics.partitions[rep.partition]
+		if c.controlPlane.image[rep.partition].Leader == rep.index && v.leaderFailedAt == sim.Never {
+			v.leaderFailedAt = now
 		}
 	}
 }
 
-// noteHealed forgets it where nobody else was elected.
-func (c *cluster) noteHealed(_ sim.Time, b nodeID) {
-	for _, r := range c.hosts[b] {
+// trackBrokerRecovery cancels the failover clock of each partition that broker b still leads after
+// recovering.
+func (c *cluster) trackBrokerRecovery(_ sim.Time, b nodeID) {
+	for _, r := range c.brokerReplicas[b] {
 		rep := &c.replicas[r]
-		if c.control.image[rep.partition].Leader == rep.index {
-			c.observed.partitions[rep.partition].faultAt = sim.Never
+		if c.controlPlane.image[rep.partition].Leader == rep.index {
+			c.metrics.partitions[rep.partition].leaderFailedAt = sim.Never
 		}
 	}
 }
 
-// noteBroker looks again at the partitions on a broker that has changed.
-func (c *cluster) noteBroker(now sim.Time, b nodeID) {
-	for _, r := range c.hosts[b] {
-		c.reassess(now, c.replicas[r].partition)
+// updateBrokerAvailability updates the availability metrics of every partition on a broker whose
+// state has changed.
+func (c *cluster) updateBrokerAvailability(now sim.Time, b nodeID) {
+	for _, r := range c.brokerReplicas[b] {
+		c.updateAvailability(now, c.replicas[r].partition)
 	}
 }
 
-// reassess brings a partition's measures of availability up to date.
-func (c *cluster) reassess(now sim.Time, p kafka.PartitionID) {
-	v := &c.observed.partitions[p]
-	if elapsed := now.Sub(v.since); elapsed > 0 {
-		v.charge(elapsed)
-		if until := min(now, c.loadEnd); v.Unavailable && until > v.since {
-			v.unavailableTime += until.Sub(v.since)
+// updateAvailability adds the elapsed time to a partition's availability metrics and recomputes its
+// health.
+func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
+	v := &c.metrics.partitions[p]
+	if elapsed := now.Sub(v.healthSince); elapsed > 0 {
+		v.addHealthTime(elapsed)
+		if until := min(now, c.loadEnd); v.Unavailable && until > v.healthSince {
+			v.unavailableTime += until.Sub(v.healthSince)
 		}
 	}
-	v.since = max(now, sim.Time(prologue)) // what was the case before counts no more than what came of it
-	s := &c.control.image[p]
-	is := tally.Registered{
-		Replicas: len(c.assigned[p]) - s.Absent.Len(), Adding: s.Adding.Len(), InSync: s.ISR.Len(), MinISR: c.control.minISR[c.plan.partitions[p].topic], All: v.all,
+	v.healthSince = max(now, sim.Time(prologueDuration)) // time before the scenario's start is not counted
+	s := &c.controlPlane.image[p]
+	status := tally.PartitionState{
+		Replicas: len(c.assignments[p]) - s.Absent.Len(), AddingReplicas: s.Adding.Len(), InSync: s.ISR.Len(), MinISR: c.controlPlane.minISR[c.topology.partitions[p].topic], AcksAll: v.usesAcksAll,
 	}
 	if s.Leader != kafka.NoReplica {
-		leader := nodeID(c.assigned[p][s.Leader]) - 1
-		is.Led = c.net.processes[leader].up && c.net.brokers[leader].epoch != kafka.NoBrokerEpoch
-		is.Answers = c.answers(leader) && c.net.producersReach(c.plan.partitions[p].topic, leader)
-		for i, id := range c.assigned[p] {
-			if b := nodeID(id) - 1; s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!c.answers(b) || !c.net.reachable(b, leader)) {
-				is.Silent = true
+		leader := nodeID(c.assignments[p][s.Leader]) - 1
+		status.HasLeader = c.net.processes[leader].up && c.net.brokers[leader].epoch != kafka.NoBrokerEpoch
+		status.LeaderResponds = c.isResponsive(leader) && c.net.canProducersReach(c.topology.partitions[p].topic, leader)
+		for i, id := range c.assignments[p] {
+			if b := nodeID(id) - 1; s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!c.isResponsive(b) || !c.net.canReach(b, leader)) {
+				status.HasUnresponsiveFollower = true
 			}
 		}
 	}
-	v.Standing = is.Standing()
-	v.freeze.note(now, v.UnderMinISR, c.lossSlack())
+	v.PartitionHealth = status.Health()
+	v.underMinISRPeriod.update(now, v.UnderMinISR, c.maxFollowerLag())
 }
 
-// charge adds a span of time to what is the case now.
-func (v *partitionWatch) charge(d time.Duration) {
+// addHealthTime adds d to the timer of each unhealthy condition that the partition is in.
+func (v *partitionMetrics) addHealthTime(d time.Duration) {
 	if v.Leaderless {
 		v.leaderlessTime += d
 	}
@@ -309,64 +317,66 @@ func (v *partitionWatch) charge(d time.Duration) {
 		v.underReplicatedTime += d
 	}
 	if v.UnderMinISR {
-		v.underMinTime += d
+		v.underMinISRTime += d
 	}
 }
 
-// noteRebalancePause takes the time that a partition had no consumer.
-func (c *cluster) noteRebalancePause(group int, _ flatID, since, now sim.Time) {
-	if since < sim.Time(prologue) {
+// trackRebalancePause updates a group's longest pause with the time for which a partition had no
+// consumer.
+func (c *cluster) trackRebalancePause(group int, _ groupPartitionID, since, now sim.Time) {
+	if since < sim.Time(prologueDuration) {
 		return
 	}
-	counts := &c.observed.groups[group]
-	counts.paused = true
-	counts.pause = max(counts.pause, now.Sub(since))
+	counts := &c.metrics.groups[group]
+	counts.hadPause = true
+	counts.longestPause = max(counts.longestPause, now.Sub(since))
 }
 
-// noteRebalances counts a group's completed rebalances under load.
-func (c *cluster) noteRebalances(now sim.Time, group int) {
+// countRebalances updates the number of rebalances that a group has completed since the load began.
+func (c *cluster) countRebalances(now sim.Time, group int) {
 	g := &c.consumers.groups[group]
-	if now < sim.Time(prologue) {
-		g.counted = g.machine.Rebalances()
+	if now < sim.Time(prologueDuration) {
+		g.initialRebalances = g.stateMachine.RebalanceCount()
 		return
 	}
-	c.observed.groups[group].rebalances = int64(g.machine.Rebalances() - g.counted)
+	c.metrics.groups[group].rebalances = int64(g.stateMachine.RebalanceCount() - g.initialRebalances)
 }
 
-// noteConfirmed remembers the last batch of a partition that was acknowledged to
-// a producer with acks=all.
-func (c *cluster) noteConfirmed(p *part, epoch kafka.LeaderEpoch) {
-	v := &c.observed.partitions[p.partition]
-	if c.batches[p.batch].appended == 0 {
-		return // taken for a duplicate of one that its client had given up: never in any log
+// trackLastAckedBatch stores the partition's highest batch that was acknowledged with acks=all, for
+// the durability invariant.
+func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch) {
+	v := &c.metrics.partitions[p.partition]
+	if c.batches[p.batch].appendCount == 0 {
+		return // mistaken for a duplicate of an abandoned batch, so it is in no log
 	}
-	if (c.everUnclean[p.partition] || c.observed.checks.copies[p.partition].ever) && epoch < c.control.image[p.partition].LeaderEpoch {
-		return // by a leader that lost records do not reach any more
+	if (c.hadUncleanElection[p.partition] || c.metrics.invariants.replicaLosses[p.partition].everExceededTolerance) && epoch < c.controlPlane.image[p.partition].LeaderEpoch {
+		return // acknowledged by a former leader, and the partition has lost data
 	}
-	if end := p.from + kafka.Offset(c.batches[p.batch].count); v.confirmed == noBatch || end > v.confirmedEnd {
-		v.confirmed, v.confirmedEnd = p.batch, end
+	if end := p.from + kafka.Offset(c.batches[p.batch].recordCount); v.lastAckedBatch == noBatch || end > v.lastAckedEnd {
+		v.lastAckedBatch, v.lastAckedEnd = p.batch, end
 	}
 }
 
-// resetWatches begins the measures of availability.
-func (c *cluster) resetWatches() {
-	c.resetChecks()
-	c.uncontrolled = neverFrozen()
-	for i := range c.observed.partitions {
-		v := &c.observed.partitions[i]
-		v.faultAt = sim.Never
-		v.freeze = neverFrozen()
-		v.asked, v.broken = sim.Never, sim.Never
-		v.unclean = nothingLost()
-		v.since = sim.Time(prologue)
-		v.confirmed = noBatch
+// resetPartitionMetrics initializes the per-partition metrics and the invariant state for a new
+// replication.
+func (c *cluster) resetPartitionMetrics() {
+	c.resetInvariantState()
+	c.controllerOutage = noDegradedPeriod()
+	for i := range c.metrics.partitions {
+		v := &c.metrics.partitions[i]
+		v.leaderFailedAt = sim.Never
+		v.underMinISRPeriod = noDegradedPeriod()
+		v.isrProposedAt, v.outOfSyncSince = sim.Never, sim.Never
+		v.uncleanLoss = emptyLossSpan()
+		v.healthSince = sim.Time(prologueDuration)
+		v.lastAckedBatch = noBatch
 	}
-	for i := range c.plan.spec.Producers {
-		pr := &c.plan.spec.Producers[i]
+	for i := range c.topology.spec.Producers {
+		pr := &c.topology.spec.Producers[i]
 		if pr.Config.Acks == scenario.AcksAll {
-			t := &c.plan.topics[pr.Topic]
-			for p := range t.count {
-				c.observed.partitions[int(t.first)+p].all = true
+			t := &c.topology.topics[pr.Topic]
+			for p := range t.partitionCount {
+				c.metrics.partitions[int(t.firstPartition)+p].usesAcksAll = true
 			}
 		}
 	}

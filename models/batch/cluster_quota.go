@@ -8,76 +8,80 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// quotas are those of a run's clients, nil where one has none.
-type quotas struct {
-	book      *quota.Book
-	producers []*quota.Client // by producer of the plan
+// clientQuotas holds the quota state of each producer and group. An entry is nil if the client has
+// no quota.
+type clientQuotas struct {
+	registry  *quota.Manager
+	producers []*quota.Client // indexed like Spec.Producers
 	groups    []*quota.Client
 }
 
-func newQuotas(p *plan) quotas {
-	q := quotas{book: quota.NewBook(p.cluster), producers: make([]*quota.Client, len(p.spec.Producers)), groups: make([]*quota.Client, len(p.spec.Groups))}
+func newClientQuotas(p *topology) clientQuotas {
+	q := clientQuotas{registry: quota.NewManager(p.cluster), producers: make([]*quota.Client, len(p.spec.Producers)), groups: make([]*quota.Client, len(p.spec.Groups))}
 	for i := range q.producers {
-		if limits := &p.spec.Producers[i].Config.Quota; limits.Writes() {
-			q.producers[i] = q.book.Client(limits)
+		if limits := &p.spec.Producers[i].Config.Quota; limits.LimitsProducers() {
+			q.producers[i] = q.registry.NewClient(limits)
 		}
 	}
 	for i := range q.groups {
-		if limits := &p.spec.Groups[i].Config.Quota; limits.Reads() {
-			q.groups[i] = q.book.Client(limits)
+		if limits := &p.spec.Groups[i].Config.Quota; limits.LimitsConsumers() {
+			q.groups[i] = q.registry.NewClient(limits)
 		}
 	}
 	return q
 }
 
-// Quotas count whole requests and answers, which have so many bytes beside their batches, and so many more for each
-// partition with some: a header with a client.id of 20 bytes, and one topic by its id (RequestHeader.json,
-// ProduceRequest.json, FetchResponse.json). A fetch session leaves out partitions without news (KIP-227).
+// Quotas count entire requests and responses. These constants are the protocol overhead per message
+// and per partition with records, assuming a 20-byte client.id and one topic identified by its ID
+// (RequestHeader.json, ProduceRequest.json, FetchResponse.json). A fetch session omits unchanged
+// partitions (KIP-227).
 const (
-	produceFrame, producePartFrame = 58, 5
-	fetchFrame, fetchPartFrame     = 30, 38
+	produceOverheadBytes, producePartitionOverheadBytes = 58, 5
+	fetchOverheadBytes, fetchPartitionOverheadBytes     = 30, 38
 )
 
-// throttleProduce counts a request that is done at ready. Beyond the quota its connection is muted, and its answer
-// says for how long. It reports whether the client has one.
+// throttleProduce charges a produce request that completes at ready to its client's quota. If the
+// quota is exceeded, the connection is muted and the response carries the throttle time. It reports
+// whether the client has a quota.
 func (c *cluster) throttleProduce(m *message, ready sim.Time) bool {
-	client := c.quotas.producers[c.plan.producers[c.producerOf(m.from)].producer]
+	client := c.quotas.producers[c.topology.producers[c.producerOf(m.from)].specIndex]
 	if client == nil {
 		return false
 	}
 	b, now := int(m.to), c.engine.Now()
-	m.throttle = client.Produced(now, b, m.bytes+produceFrame+producePartFrame*int64(len(m.parts)), c.net.machines.threadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
-	c.tellThrottle(now, client.Of(), m.throttle)
-	c.net.connections.all[m.conn].throttled = ready.Add(m.throttle)
+	m.throttleTime = client.RecordProduce(now, b, m.bytes+produceOverheadBytes+producePartitionOverheadBytes*int64(len(m.parts)), c.net.machines.threadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
+	c.recordThrottle(now, client.Entity(), m.throttleTime)
+	c.net.connections.all[m.conn].throttledUntil = ready.Add(m.throttleTime)
 	return true
 }
 
-// throttleFetch counts an answer with so many bytes of batches, and reports whether it is emptied as they are beyond the quota.
+// throttleFetch charges a fetch response with the given bytes of batches to the client's quota. If
+// the quota is exceeded, it removes the records from the response and returns true.
 func (c *cluster) throttleFetch(now sim.Time, client *quota.Client, m *message, bytes int64) bool {
 	b := int(m.to)
 	for k := range m.parts {
-		if m.parts[k].high > m.parts[k].low {
-			bytes += fetchPartFrame
+		if m.parts[k].endEntry > m.parts[k].firstEntry {
+			bytes += fetchPartitionOverheadBytes
 		}
 	}
-	m.throttle = client.Fetched(now, b, fetchFrame+bytes, func(bytes int64) time.Duration { return c.net.machines.threadTime(b, bytes) })
-	if m.throttle == 0 {
+	m.throttleTime = client.RecordFetch(now, b, fetchOverheadBytes+bytes, func(bytes int64) time.Duration { return c.net.machines.threadTime(b, bytes) })
+	if m.throttleTime == 0 {
 		return false
 	}
-	c.tellThrottle(now, client.Of(), m.throttle)
+	c.recordThrottle(now, client.Entity(), m.throttleTime)
 	m.entries = m.entries[:0]
 	for k := range m.parts {
 		p := &m.parts[k]
-		if p.high > p.low {
+		if p.endEntry > p.firstEntry {
 			p.to = 0
 		}
-		p.low, p.high = 0, 0
+		p.firstEntry, p.endEntry = 0, 0
 	}
 	return true
 }
 
-// threadTime is how long network and I/O threads work on a request and its answer.
+// threadTime returns the time that the network and I/O threads spend on a request and its response.
 func (m *machines) threadTime(b int, bytes int64) time.Duration {
-	fixed, own, _ := m.cost(b, bytes)
-	return fixed + own
+	fixed, inline, _ := m.splitCPUCost(b, bytes)
+	return fixed + inline
 }

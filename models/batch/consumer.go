@@ -14,218 +14,224 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Positions that a leader resolves at the first fetch, as ListOffsets does.
+// Sentinel values for a consumer position that is not an offset yet. Except for positionUnknown,
+// the leader resolves them at the first fetch, as ListOffsets does.
 const (
 	positionEarliest kafka.Offset = -2
 	positionLatest   kafka.Offset = -1
-	positionUnknown  kafka.Offset = -3 // its committed offset is being asked for
-	positionSince    kafka.Offset = -4 // the first record of ownedPartition.position, a time, or later
-	positionLookback kafka.Offset = -5 // the first that is at most position older than the newest
+	positionUnknown  kafka.Offset = -3 // the committed offset is being fetched
+	positionSince    kafka.Offset = -4 // the first record at or after the time in positionHint
+	positionLookback kafka.Offset = -5 // the first record at most positionHint older than the newest
 )
 
-// consumers is all that belongs to consumer groups.
+// consumers holds the state of all consumer groups and their members.
 type consumers struct {
-	groups      []groupState
-	members     []memberState
-	commits     []commitContent
-	commitParts []part // scratch
-	calls       []groupCall
-	freeing     []callID // free entries of calls
-	effects     []groups.GroupEffect
-	pool        [][]groups.MemberEffect
-	scaling     []scaling    // by group
-	nodes       *nodes.Pools // that members run on
+	groups         []groupState
+	members        []memberState
+	commits        []commitRecord
+	commitPartsBuf []partitionData // reusable buffer for building an OffsetCommit
+	calls          []groupCall
+	freeCalls      []groupCallID // unused indices of calls
+	effects        []groups.GroupEffect
+	effectsPool    [][]groups.MemberEffect
+	scaling        []groupScaler // autoscaler state, indexed by group
+	nodePools      *nodes.Pools  // node pools that the consumers run on
 }
 
-// A groupState is one group: its coordinator's state and what the ledger knows.
+// A groupState holds one consumer group's coordinator state and the offsets that the ledger needs.
 type groupState struct {
-	machine     *groups.Group
-	coordinator nodeID // broker that serves it, or -1
-	loads       int64  // generation of a load under way
-	partition   kafka.PartitionID
-	waiting     []msgID // requests that the coordinator holds
-	committed   []kafka.Offset
-	processed   []kafka.Offset // by the present owner
-	owner       []memberID     // member that consumes, or -1
-	stoppedAt   []sim.Time     // since when nobody consumes; Never: somebody does
-	order       []recordID     // latest record delivered, by pair (groupPlan.pairs)
-	counted     int            // rebalances before the load began
-	failing     map[recordID]failing
+	stateMachine      *groups.Group
+	coordinator       nodeID // broker that coordinates the group, or -1
+	loadGeneration    int64  // identifies the coordinator load in progress
+	offsetsPartition  kafka.PartitionID
+	pendingRequests   []msgID // requests that the coordinator has not answered yet
+	committedOffsets  []kafka.Offset
+	processedOffsets  []kafka.Offset // next offset to process, by flat partition
+	owners            []memberID     // owning consumer by flat partition, or -1
+	stoppedAt         []sim.Time     // when consumption of each partition stopped; Never while it is consumed
+	lastDelivered     []recordID     // latest record delivered, indexed by producer and partition pair
+	initialRebalances int            // number of rebalances before the load began
+	failedRecords     map[recordID]retryState
 }
 
-// A commitContent is what one OffsetCommit record says.
-type commitContent struct {
+// A commitRecord is the content of one record in __consumer_offsets: committed offsets or group
+// metadata.
+type commitRecord struct {
 	group   int32
-	offsets []flatOffset
-	version int32 // of a group record; -1: offsets
+	offsets []partitionOffset
+	version int32 // version of a group metadata record; -1 for an offset commit
 }
 
-// A flatOffset is an offset of a group's flat partition.
-type flatOffset struct {
-	flat   flatID
-	offset kafka.Offset
+// A partitionOffset is an offset in one partition, which is identified by its index in a group's
+// flat partition list.
+type partitionOffset struct {
+	flatPartition groupPartitionID
+	offset        kafka.Offset
 }
 
-// A groupCall is a group request or response under way.
+// A groupCall holds a request to a group coordinator, or its response, while the message is in
+// flight.
 type groupCall struct {
 	request  groups.GroupRequest
 	response groups.GroupResponse
 }
 
-// A memberState is one group member: its client and its application.
+// A memberState is the state of one consumer instance in a group, covering both the Kafka client
+// and the application.
 type memberState struct {
-	group   int
-	number  int
-	node    nodeID
-	machine *groups.Member
-	config  *scenario.Group
-	down    bool
-	stop    stopStage
-	goodbye int64 // sequence of the LeaveGroup under way; 0: none
-	returns bool  // it is closing, and starts again when it is gone
+	group             int
+	number            int
+	node              nodeID
+	stateMachine      *groups.Member
+	config            *scenario.Group
+	down              bool
+	stopStage         stopStage
+	leaveSequence     int64 // sequence number of the pending LeaveGroup, or 0
+	restartAfterClose bool  // the consumer restarts as soon as it has closed
 
-	owned    []ownedPartition
-	slot     []int32  // by flat partition: index in owned, or -1
-	leader   []nodeID // by flat partition: broker as it knows, or -1
-	epoch    []kafka.LeaderEpoch
-	sources  []source
-	buffered []chunk
-	head     int // first chunk that has records
+	owned        []ownedPartition
+	ownedIndex   []int32  // index into owned by flat partition, or -1
+	leaders      []nodeID // leader known to the client by flat partition, or -1
+	leaderEpochs []kafka.LeaderEpoch
+	fetchSources []fetchSource
+	fetchBuffer  []fetchedChunk
+	bufferHead   int // index of the first unconsumed chunk in fetchBuffer
 
-	polling    bool // waits in poll for records
-	processing bool
-	handing    bool  // poll is returning records
-	polls      int64 // generation of the poll in hand
-	polled     []polledRecord
-	next, left int // of polled, where records wait for services: the next to begin, and how many are not done
-	toCall     int // of polled, how many are to be begun; the others are postponed
-	backoff    backoff
-	workFrom   sim.Time // beginning of the work on it
-	before     workDone // by then
-	downstream downstream
-	stream     rng.Stream
-	backoffs   rng.Stream
-	commitAt   sim.Time // next automatic commit
-	committing int64    // ticket of the commit that the application waits for; 0: none
-	revoking   int64    // ticket of the commit that a revocation waits for
-	auto       autoCommit
-	calls      int64 // group requests sent
-	answered   int64 // sequence of the last one answered
+	polling                        bool // the application is blocked in poll, waiting for records
+	processing                     bool
+	isReturningRecords             bool  // poll is in the middle of returning records
+	pollGeneration                 int64 // identifies the current poll, so that stale events are ignored
+	polledRecords                  []polledRecord
+	nextCallIndex, unfinishedCalls int // service calls: next polled record to start, and records not finished
+	callLimit                      int // polled records from this index on are postponed
+	backoff                        retrySleep
+	processingStart                sim.Time         // when processing of the current poll began
+	priorWork                      processingTotals // work completed before processingStart
+	downstream                     downstream
+	processingRandom               rng.Stream
+	backoffRandom                  rng.Stream
+	nextAutoCommitAt               sim.Time // when the next automatic commit is due
+	syncCommitID                   int64    // ID of the commit that the application waits for, or 0
+	revokeCommitID                 int64    // ID of the commit that a revocation waits for, or 0
+	autoCommit                     autoCommitState
+	groupRequestCount              int64 // number of group requests sent
+	lastResponseSequence           int64 // sequence number of the latest group response
 
-	latestCommit appendedCommit // the last sent of its commits that a coordinator has appended
+	latestCommit appendedCommit // the consumer's newest commit that a coordinator has appended
 
-	coordinator      nodeID // broker, or -1
-	coordinatorInc   incarnation
-	coordinatorHeard bool  // it has answered on the present connection
-	finding          int64 // number of the look-up under way; 0: none
-	findTries        int64
-	kgo              kgoClient
-	java             javaClient
-	seek             seeker // kgo
-	wakeAt           sim.Time
+	coordinator             nodeID // broker that the client uses as coordinator, or -1
+	coordinatorIncarnation  incarnation
+	hasCoordinatorResponded bool  // the coordinator has responded on the current connection
+	findCoordinatorID       int64 // ID of the pending coordinator lookup, or 0
+	findCoordinatorAttempts int64
+	kgo                     kgoClient
+	java                    javaClient
+	lookup                  coordinatorLookup // used only by franz-go
+	wakeAt                  sim.Time
 
-	metadata metadataState
-	known    int // partitions that it has heard of
+	metadata        metadataState
+	knownPartitions int // number of partitions in the client's metadata
 
-	writer producerID // of what it copies; -1: it copies nothing
-	copies []copied   // by record
-	failed bool       // one can never be written
+	producer  producerID        // producer that forwards the consumed records, or -1
+	forwarded []forwardedRecord // forwarded records, sorted by record ID
+	hasFailed bool              // a forwarded record failed permanently
 
-	// Where its work is in transactions.
-	due       bool           // it is to commit after the poll in hand
-	spoiled   bool           // it has lost a partition whose records are in the open transaction
-	offered   []flatOffset   // positions that are committed with it
-	uncertain []polledRecord // processed, and not committed yet
-	certain   int            // of them, those that are being committed
+	// The remaining fields are used only for exactly-once processing.
+	isCommitDue     bool              // the transaction is committed after the current poll
+	mustAbort       bool              // the consumer lost a partition with records in the open transaction
+	txnOffsets      []partitionOffset // offsets that are committed with the transaction
+	txnRecords      []polledRecord    // records that are processed but not committed yet
+	committingCount int               // number of txnRecords covered by the commit in progress
 }
 
-// An ownedPartition is a partition that a member may consume.
+// An ownedPartition is a consumer's state for one of its assigned partitions.
 type ownedPartition struct {
-	flat       flatID
-	partition  kafka.PartitionID
-	fetch      kafka.Offset          // next to fetch
-	taken      kafka.Offset          // next to hand out
-	done       kafka.Offset          // next to process
-	sent       kafka.Offset          // last committed
-	unwritten  kafka.Offset          // next whose copy has not arrived, at the last look; -1: none
-	lastEpoch  kafka.LeaderEpoch     // of what was fetched last
-	takenEpoch kafka.LeaderEpoch     // of what was handed out last
-	validation validation            // kgo
-	ticket     int64                 // of the validation under way
-	retryAt    sim.Time              // not fetched before
-	position   int64                 // hint for the leader's log; a time for positionSince
-	last       recordID              // record that was handed out last
-	buffered   int32                 // chunks of it that wait
-	asked      nodeID                // broker whose answer counts; -1: nobody is asked
-	why        eventlog.PositionKind // of the position that a leader is asked for
-	stopped    bool                  // hands out nothing more: a revocation is under way
-	life       int64
+	flatPartition      groupPartitionID
+	partition          kafka.PartitionID
+	fetchOffset        kafka.Offset            // next offset to fetch
+	polledOffset       kafka.Offset            // next offset that poll returns
+	processedOffset    kafka.Offset            // next offset to process
+	committedOffset    kafka.Offset            // offset last sent in a commit, or -1
+	firstUnackedOffset kafka.Offset            // first offset whose forwarded copy was unacknowledged when last checked, or -1
+	fetchedEpoch       kafka.LeaderEpoch       // leader epoch of the last fetched batch
+	polledEpoch        kafka.LeaderEpoch       // leader epoch of the last record returned by poll
+	validation         validationState         // used only by franz-go
+	validationID       int64                   // ID of the pending OffsetForLeaderEpoch request
+	retryAt            sim.Time                // earliest time of the next fetch
+	positionHint       int64                   // lookup hint for the leader's log, or a time for positionSince
+	lastPolledRecord   recordID                // last record returned by poll
+	bufferedChunks     int32                   // number of this partition's chunks in the fetch buffer
+	fetchingFrom       nodeID                  // broker whose fetch response is expected, or -1
+	positionReason     eventlog.PositionSource // why the position is being reset
+	stopped            bool                    // poll returns no more records, as during a revocation
+	assignmentID       int64
 }
 
-// A source is what a member keeps for one broker it fetches from.
-type source struct {
-	inFlight bool
-	parked   msgID // its request that waits at the broker
-	timer    bool
-	session  int64
-	sentAt   sim.Time
-	retryAt  sim.Time
-	failures int32         // in a row
-	silentAt sim.Time      // when the request in flight is given up, as far as an event is due; Never: none is
-	holds    bool          // data of a partition that the broker leads is buffered
-	patience time.Duration // with that request
-	peer     peer          // kgo: the connection for fetches
+// A fetchSource is a consumer's fetch state for one broker.
+type fetchSource struct {
+	inFlight        bool
+	parkedFetch     msgID // fetch request that is waiting for data at the broker
+	hasTimer        bool
+	requestID       int64
+	sentAt          sim.Time
+	retryAt         sim.Time
+	failures        int32         // number of consecutive failed fetches
+	timeoutAt       sim.Time      // time of the scheduled fetch timeout event, or Never
+	hasBufferedData bool          // data from a partition that this broker leads is buffered
+	requestTimeout  time.Duration // timeout of the fetch in flight
+	conn            kgoConn       // franz-go's fetch connection
 
-	// order is the order of the partitions in the broker's fetch session. It is empty while every
-	// response has had room for all of them.
-	order []kafka.PartitionID
+	// sessionOrder is the order of the partitions in the broker's fetch session. It is empty as
+	// long as every response has had room for all of them.
+	sessionOrder []kafka.PartitionID
 }
 
-// A chunk is fetched data of one partition that waits to be handed out.
-type chunk struct {
-	message msgID
-	part    int32
-	entry   int32
-	record  recordID // next record; -1: take the entry's first
-	index   int32    // of it in its batch
-	flat    flatID
-	life    int64
+// A fetchedChunk is one partition's data from a fetch response, buffered until poll returns it.
+type fetchedChunk struct {
+	message       msgID
+	partIndex     int32
+	entryIndex    int32
+	nextRecord    recordID // next record to return, or -1 for the first of the current entry
+	indexInBatch  int32    // index of nextRecord in its batch
+	flatPartition groupPartitionID
+	assignmentID  int64
 }
 
-// drive gives a member an input and acts on what follows.
-func (cl *clients) drive(now sim.Time, i memberID, input func(m *groups.Member, out []groups.MemberEffect) []groups.MemberEffect) {
+// stepMember passes one input to a consumer's group state machine and applies the resulting
+// effects.
+func (cl *clients) stepMember(now sim.Time, i memberID, input func(m *groups.Member, out []groups.MemberEffect) []groups.MemberEffect) {
 	var out []groups.MemberEffect
-	if n := len(cl.cluster.consumers.pool); n > 0 {
-		out = cl.cluster.consumers.pool[n-1][:0]
-		cl.cluster.consumers.pool = cl.cluster.consumers.pool[:n-1]
+	if n := len(cl.cluster.consumers.effectsPool); n > 0 {
+		out = cl.cluster.consumers.effectsPool[n-1][:0]
+		cl.cluster.consumers.effectsPool = cl.cluster.consumers.effectsPool[:n-1]
 	}
-	out = input(cl.cluster.consumers.members[i].machine, out)
+	out = input(cl.cluster.consumers.members[i].stateMachine, out)
 	for k := range out {
-		cl.memberEffect(now, i, &out[k])
+		cl.applyMemberEffect(now, i, &out[k])
 	}
-	cl.cluster.consumers.pool = append(cl.cluster.consumers.pool, out)
-	cl.leftGroup(now, i)
+	cl.cluster.consumers.effectsPool = append(cl.cluster.consumers.effectsPool, out)
+	cl.exitIfLeftGroup(now, i)
 }
 
-// memberEffect carries out one effect of a member's machine.
-func (cl *clients) memberEffect(now sim.Time, i memberID, e *groups.MemberEffect) {
+// applyMemberEffect carries out one effect of a consumer's group state machine.
+func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberEffect) {
 	m := &cl.cluster.consumers.members[i]
 	switch e.Kind {
 	case groups.SendToCoordinator:
-		if e.Request.Kind == groups.LeaveGroup && m.stop == leaving && m.coordinator >= 0 {
-			m.goodbye = int64(e.Request.Sequence)
+		if e.Request.Kind == groups.LeaveGroup && m.stopStage == leavingGroup && m.coordinator >= 0 {
+			m.leaveSequence = int64(e.Request.Sequence)
 		}
-		cl.sendGroup(now, i, &e.Request)
+		cl.sendGroupRequest(now, i, &e.Request)
 	case groups.FindCoordinator:
 		cl.findCoordinator(now, i)
 	case groups.CommitBeforeRevoke:
 		cl.commitBeforeRevoke(now, i, e.Partitions, e.Stop)
 	case groups.RevokePartitions, groups.LosePartitions:
 		for _, flat := range e.Partitions {
-			cl.giveUp(now, i, flat)
+			cl.releasePartition(now, i, flat)
 		}
 	case groups.AssignPartitions:
-		cl.takeOn(now, i, e.Partitions)
+		cl.assignPartitions(now, i, e.Partitions)
 	case groups.WakeMember:
 		m.wakeAt = e.At
 		cl.engine.Schedule(max(now, e.At), evMemberWake, m.node, int64(e.At))
@@ -234,232 +240,235 @@ func (cl *clients) memberEffect(now sim.Time, i memberID, e *groups.MemberEffect
 	}
 }
 
-// takeOn begins to consume partitions: their committed offsets are asked for.
-func (cl *clients) takeOn(now sim.Time, i memberID, flats []flatID) {
+// assignPartitions adds partitions to a consumer's assignment and fetches their committed offsets.
+func (cl *clients) assignPartitions(now sim.Time, i memberID, flats []groupPartitionID) {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.group]
 	for _, flat := range flats {
-		cl.net.tickets++
-		m.slot[flat] = int32(len(m.owned))
+		cl.net.lastTicket++
+		m.ownedIndex[flat] = int32(len(m.owned))
 		m.owned = append(m.owned, ownedPartition{
-			flat: flat, partition: cl.plan.groups[m.group].partitions[flat].partition,
-			fetch: positionUnknown, taken: positionUnknown, done: positionUnknown, sent: -1,
-			lastEpoch: replication.NoEpoch, takenEpoch: replication.NoEpoch, life: cl.net.tickets, asked: -1, unwritten: -1, stopped: m.failed,
+			flatPartition: flat, partition: cl.topology.groups[m.group].partitions[flat].partition,
+			fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
+			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastTicket, fetchingFrom: -1, firstUnackedOffset: -1, stopped: m.hasFailed,
 		})
-		g.owner[flat] = i
-		cl.tellOwner(now, i, cl.plan.groups[m.group].partitions[flat].partition, true)
-		if m.leader[flat] < 0 && m.franzGo() { // new, and only the group's leader knows it
-			cl.wantMetadata(now, i, refreshLater)
+		g.owners[flat] = i
+		cl.recordOwnership(now, i, cl.topology.groups[m.group].partitions[flat].partition, true)
+		if m.leaders[flat] < 0 && m.isFranzGo() { // a new partition, so far known only to the group leader
+			cl.refreshMetadata(now, i, refreshLater)
 		}
 	}
-	cl.fetchOffsets(now, i)
+	cl.fetchCommittedOffsets(now, i)
 }
 
-// giveUp stops consuming a partition; what is in the application's hands stays
-// there.
-func (cl *clients) giveUp(now sim.Time, i memberID, flat flatID) {
+// releasePartition removes a partition from a consumer's assignment. Records that poll has already
+// returned stay with the application.
+func (cl *clients) releasePartition(now sim.Time, i memberID, flat groupPartitionID) {
 	m := &cl.cluster.consumers.members[i]
-	at := m.slot[flat]
+	at := m.ownedIndex[flat]
 	if at < 0 {
 		return
 	}
-	m.spoiled = m.spoiled || m.exactlyOnce() && cl.cluster.producer[m.writer].stint.open
-	cl.dropChunks(i, flat)
-	cl.tellOwner(now, i, m.owned[at].partition, false)
+	m.mustAbort = m.mustAbort || m.isExactlyOnce() && cl.cluster.producers[m.producer].txnProgress.open
+	cl.dropBufferedData(i, flat)
+	cl.recordOwnership(now, i, m.owned[at].partition, false)
 	last := len(m.owned) - 1
 	m.owned[at] = m.owned[last]
-	m.slot[m.owned[at].flat] = at
+	m.ownedIndex[m.owned[at].flatPartition] = at
 	m.owned = m.owned[:last]
-	m.slot[flat] = -1
+	m.ownedIndex[flat] = -1
 	g := &cl.cluster.consumers.groups[m.group]
-	if g.owner[flat] == i {
-		g.owner[flat] = -1
-		cl.stopConsuming(now, m.group, flat)
+	if g.owners[flat] == i {
+		g.owners[flat] = -1
+		cl.markUnconsumed(now, m.group, flat)
 	}
 }
 
-// stopConsuming notes that nobody consumes a partition from now on.
-func (cl *clients) stopConsuming(now sim.Time, group int, flat flatID) {
+// markUnconsumed records the time at which consumption of a partition stopped, unless it had
+// already stopped.
+func (cl *clients) markUnconsumed(now sim.Time, group int, flat groupPartitionID) {
 	g := &cl.cluster.consumers.groups[group]
 	if g.stoppedAt[flat] == sim.Never {
 		g.stoppedAt[flat] = now
 	}
 }
 
-// dropChunks forgets fetched data of a partition.
-func (cl *clients) dropChunks(i memberID, flat flatID) {
+// dropBufferedData discards a consumer's fetched data for one partition.
+func (cl *clients) dropBufferedData(i memberID, flat groupPartitionID) {
 	m := &cl.cluster.consumers.members[i]
-	kept := m.buffered[:m.head]
-	for _, c := range m.buffered[m.head:] {
-		if c.flat == flat {
+	kept := m.fetchBuffer[:m.bufferHead]
+	for _, c := range m.fetchBuffer[m.bufferHead:] {
+		if c.flatPartition == flat {
 			cl.freeChunk(c)
 			continue
 		}
 		kept = append(kept, c)
 	}
-	m.buffered = kept
+	m.fetchBuffer = kept
 }
 
-// freeChunk returns a reply's memory when its last chunk is consumed.
-func (cl *clients) freeChunk(c chunk) {
+// freeChunk releases a chunk, and frees its fetch response if no other chunk refers to it.
+func (cl *clients) freeChunk(c fetchedChunk) {
 	msg := &cl.net.messages[c.message]
-	msg.open--
-	if msg.open == 0 {
-		cl.net.free(c.message)
+	msg.pendingParts--
+	if msg.pendingParts == 0 {
+		cl.net.freeMessage(c.message)
 	}
 }
 
-// tryConsume sends fetches for every owned partition that has a position, a
-// leader and nothing buffered or asked of that leader: one request a broker. A
-// partition that moved while its old leader is silent is asked of the new one.
-// Java does so only inside poll (ConsumerNetworkClient,
-// AbstractFetch.prepareFetchRequests); a kgo source fetches on its own as soon as
-// its last fetch has been taken (pkg/kgo/source.go). Neither asks a broker while data of
-// one of its partitions is buffered, which for Java is so since 4.0 (KAFKA-17182,
+// maybeFetch sends one fetch per broker for all owned partitions that have a position and a leader,
+// and have neither buffered data nor a pending fetch to that leader. If leadership moved while the
+// old leader is unresponsive, the partition is fetched from the new leader.
+//
+// Java fetches only inside poll (ConsumerNetworkClient, AbstractFetch.prepareFetchRequests),
+// whereas a franz-go source fetches as soon as its last fetch has been consumed
+// (pkg/kgo/source.go). Neither client fetches from a broker while data from one of that broker's
+// partitions is buffered. Java has behaved this way since 4.0 (KAFKA-17182,
 // AbstractFetch.bufferedNodes).
-func (cl *clients) tryConsume(now sim.Time, i memberID) {
+func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	java := m.config.Client == scenario.Java
-	if m.down || m.stop == leaving || (java && m.processing && !m.handing) {
+	if m.down || m.stopStage == leavingGroup || (java && m.processing && !m.isReturningRecords) {
 		return
 	}
-	lacking := false
-	for b := range m.sources {
-		m.sources[b].holds = false
+	missingLeader := false
+	for b := range m.fetchSources {
+		m.fetchSources[b].hasBufferedData = false
 	}
 	for k := range m.owned {
-		if o := &m.owned[k]; o.buffered > 0 && m.leader[o.flat] >= 0 {
-			m.sources[m.leader[o.flat]].holds = true
+		if o := &m.owned[k]; o.bufferedChunks > 0 && m.leaders[o.flatPartition] >= 0 {
+			m.fetchSources[m.leaders[o.flatPartition]].hasBufferedData = true
 		}
 	}
 	for k := range m.owned {
 		o := &m.owned[k]
-		b := m.leader[o.flat]
-		if !o.hungry(now) || b == o.asked && b >= 0 {
+		b := m.leaders[o.flatPartition]
+		if !o.isFetchable(now) || b == o.fetchingFrom && b >= 0 {
 			continue
 		}
 		if b < 0 {
-			lacking = true
+			missingLeader = true
 			continue
 		}
-		if s := &m.sources[b]; !s.inFlight && !s.holds && s.retryAt <= now {
-			cl.sendConsume(now, i, b)
+		if s := &m.fetchSources[b]; !s.inFlight && !s.hasBufferedData && s.retryAt <= now {
+			cl.sendConsumerFetch(now, i, b)
 			m = &cl.cluster.consumers.members[i]
 		}
 	}
-	if lacking && java {
-		cl.wantMetadata(now, i, refreshIfOld)
+	if missingLeader && java {
+		cl.refreshMetadata(now, i, refreshIfOld)
 	}
 }
 
-// hungry says whether a partition is to be fetched at all.
-func (o *ownedPartition) hungry(now sim.Time) bool {
-	return o.buffered == 0 && o.fetch != positionUnknown && !o.stopped && o.validation == validated && o.retryAt <= now
+// isFetchable reports whether the partition may be included in a fetch at time now.
+func (o *ownedPartition) isFetchable(now sim.Time) bool {
+	return o.bufferedChunks == 0 && o.fetchOffset != positionUnknown && !o.stopped && o.validation == validated && o.retryAt <= now
 }
 
-// sendConsume sends one fetch to a broker for all partitions that are ready.
-func (cl *clients) sendConsume(now sim.Time, i memberID, b nodeID) {
+// sendConsumerFetch sends one fetch request to broker b for all fetchable partitions that b leads.
+func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.sources[b]
-	id := cl.net.newMessage(msgConsume, m.node, b)
+	s := &m.fetchSources[b]
+	id := cl.net.newMessage(msgConsumerFetch, m.node, b)
 	msg := &cl.net.messages[id]
 	for k := range m.owned {
 		o := &m.owned[k]
-		if !o.hungry(now) || o.asked == b || m.leader[o.flat] != b {
+		if !o.isFetchable(now) || o.fetchingFrom == b || m.leaders[o.flatPartition] != b {
 			continue
 		}
-		o.asked = b
-		msg.parts = append(msg.parts, part{
-			partition: o.partition, flat: o.flat, from: o.fetch, position: o.position,
-			epoch: m.epoch[o.flat], lastEpoch: o.lastEpoch, pid: o.life,
+		o.fetchingFrom = b
+		msg.parts = append(msg.parts, partitionData{
+			partition: o.partition, groupPartition: o.flatPartition, from: o.fetchOffset, position: o.positionHint,
+			leaderEpoch: m.leaderEpochs[o.flatPartition], lastEpoch: o.fetchedEpoch, pid: o.assignmentID,
 		})
 	}
-	cl.net.tickets++
-	s.inFlight, s.session, s.sentAt = true, cl.net.tickets, now
-	msg.number = s.session
+	cl.net.lastTicket++
+	s.inFlight, s.requestID, s.sentAt = true, cl.net.lastTicket, now
+	msg.requestNumber = s.requestID
 	msg.bytes = 100 + 40*int64(len(msg.parts))
-	to := cl.callSource(now, m, b)
-	msg.toInc, msg.dial = to.inc, to.dial
-	s.patience = m.fetchPatience()
-	if to.dial > 0 {
-		s.patience = to.patience
+	to := cl.useFetchConn(now, m, b)
+	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
+	s.requestTimeout = m.fetchTimeout()
+	if to.dialTimeout > 0 {
+		s.requestTimeout = to.requestTimeout
 	}
-	cl.watchSource(m, b, now.Add(s.patience))
-	cl.net.send(id, to.ready)
+	cl.scheduleFetchTimeout(m, b, now.Add(s.requestTimeout))
+	cl.net.send(id, to.readyAt)
 }
 
-// watchSource has a member look at time at whether a broker has answered its fetch, unless
-// it will look sooner.
-func (cl *clients) watchSource(m *memberState, b nodeID, at sim.Time) {
-	if s := &m.sources[b]; at < s.silentAt {
-		s.silentAt = at
-		cl.engine.Schedule(at, evRequestTimeout, m.node, int64(b))
+// scheduleFetchTimeout schedules a check at time at for whether broker b has answered a consumer's
+// fetch, unless an earlier check is already scheduled.
+func (cl *clients) scheduleFetchTimeout(m *memberState, b nodeID, at sim.Time) {
+	if s := &m.fetchSources[b]; at < s.timeoutAt {
+		s.timeoutAt = at
+		cl.engine.Schedule(at, evConsumerFetchTimeout, m.node, int64(b))
 	}
 }
 
-// fetchPatience is how long a client waits for the answer to a fetch: Java as long as for
-// any other (ConsumerNetworkClient.send), kgo so much longer as the broker may take
+// fetchTimeout returns how long a consumer waits for a fetch response. Java uses the plain request
+// timeout (ConsumerNetworkClient.send), and franz-go adds the fetch's maximum wait
 // (connTimeouter.timeouts).
-func (m *memberState) fetchPatience() time.Duration {
-	if m.franzGo() {
+func (m *memberState) fetchTimeout() time.Duration {
+	if m.isFranzGo() {
 		return m.config.Config.RequestTimeout + m.config.Config.FetchMaxWait
 	}
 	return m.config.Config.RequestTimeout
 }
 
-// onFetchSilent gives up a fetch that has been silent for too long.
-func (cl *clients) onFetchSilent(now sim.Time, i memberID, b nodeID) {
+// onConsumerFetchTimeout fails a consumer's fetch from broker b if its timeout has expired.
+func (cl *clients) onConsumerFetchTimeout(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.sources[b]
-	if now != s.silentAt {
-		return // an earlier look has taken its place
+	s := &m.fetchSources[b]
+	if now != s.timeoutAt {
+		return // superseded by an earlier timeout event
 	}
-	s.silentAt = sim.Never
+	s.timeoutAt = sim.Never
 	if !s.inFlight || m.down {
 		return
 	}
-	if due := s.sentAt.Add(s.patience); due > now {
-		cl.watchSource(m, b, due)
+	if due := s.sentAt.Add(s.requestTimeout); due > now {
+		cl.scheduleFetchTimeout(m, b, due)
 		return
 	}
-	cl.sourceFailed(now, i, b)
+	cl.onConsumerFetchFailed(now, i, b)
 }
 
-// sourceFailed is the loss of a fetch: the partitions are free to be fetched
-// again after the back-off, from whoever leads them then.
-func (cl *clients) sourceFailed(now sim.Time, i memberID, b nodeID) {
+// onConsumerFetchFailed handles a failed fetch. After a backoff, its partitions are fetched again
+// from whichever broker leads them by then.
+func (cl *clients) onConsumerFetchFailed(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.sources[b]
+	s := &m.fetchSources[b]
 	if !s.inFlight {
 		return
 	}
 	s.inFlight = false
-	s.session = 0
-	s.peer.inc = notConnected
+	s.requestID = 0
+	s.conn.incarnation = notConnected
 	for k := range m.owned {
-		if m.owned[k].asked == b {
-			m.owned[k].asked = -1
+		if m.owned[k].fetchingFrom == b {
+			m.owned[k].fetchingFrom = -1
 		}
 	}
-	if !m.franzGo() {
-		cl.nodeLost(now, i, b)
+	if !m.isFranzGo() {
+		cl.onJavaConnLost(now, i, b)
 	}
-	cl.backOffSource(now, i, b)
+	cl.backOffFetches(now, i, b)
 }
 
-// backOffSource is a pause of all fetches to a broker (kgo source.go backoff), with a
-// look at the metadata.
-func (cl *clients) backOffSource(now sim.Time, i memberID, b nodeID) {
+// backOffFetches pauses all of a consumer's fetches from broker b (franz-go source.go backoff) and
+// requests a metadata refresh.
+func (cl *clients) backOffFetches(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.sources[b]
+	s := &m.fetchSources[b]
 	c := &m.config.Config
-	s.retryAt = now.Add(producer.BackOff(&m.backoffs, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.failures))
-	if !m.franzGo() && c.RetryBackoffMax < c.ReconnectBackoffMax {
-		// A broker is not asked before the client may connect again (AbstractFetch.prepareFetchRequests). Requests
-		// that back off for as long as connections do are late enough.
-		s.retryAt = max(s.retryAt, m.java.nodes[b].retryAt)
+	s.retryAt = now.Add(producer.BackOff(&m.backoffRandom, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.failures))
+	if !m.isFranzGo() && c.RetryBackoffMax < c.ReconnectBackoffMax {
+		// Java does not fetch from a broker before the reconnect backoff ends
+		// (AbstractFetch.prepareFetchRequests). This matters only if the maximum retry backoff is
+		// shorter than the maximum reconnect backoff.
+		s.retryAt = max(s.retryAt, m.java.conns[b].retryAt)
 	}
 	s.failures++
-	cl.engine.Schedule(s.retryAt, evSourceRetry, m.node, int64(b))
-	cl.wantMetadata(now, i, refreshIfOld)
+	cl.engine.Schedule(s.retryAt, evConsumerFetchRetry, m.node, int64(b))
+	cl.refreshMetadata(now, i, refreshIfOld)
 }

@@ -9,193 +9,208 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// exactlyOnce says whether what a member reads and what it writes are one transaction.
-func (m *memberState) exactlyOnce() bool { return m.config.Delivery == scenario.ExactlyOnce }
+// isExactlyOnce reports whether the consumer commits its input offsets and output records in one
+// transaction.
+func (m *memberState) isExactlyOnce() bool { return m.config.Delivery == scenario.ExactlyOnce }
 
-// stillOwns says whether nobody has had the partition of a polled record since, not even the member itself.
+// stillOwns reports whether the consumer has owned the partition of a polled record without
+// interruption since the poll.
 func (m *memberState) stillOwns(r *polledRecord) bool {
-	at := m.slot[r.flat]
-	return at >= 0 && m.owned[at].life == r.life
+	at := m.ownedIndex[r.flatPartition]
+	return at >= 0 && m.owned[at].assignmentID == r.assignmentID
 }
 
-// workDue is the time at which a member is to commit: between two polls.
-func (cl *clients) workDue(now sim.Time, i memberID) {
+// onTxnCommitDue handles the end of an exactly-once consumer's commit interval. The commit happens
+// between two polls, so it is deferred while a poll is being processed.
+func (cl *clients) onTxnCommitDue(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.due = true; !m.processing {
-		cl.commitWork(now, i)
+	if m.isCommitDue = true; !m.processing {
+		cl.commitConsumerTxn(now, i)
 	}
 }
 
-// commitWork is a member that commits what it has read and written since the last time, and does nothing else meanwhile.
-func (cl *clients) commitWork(now sim.Time, i memberID) {
+// commitConsumerTxn commits what an exactly-once consumer has read and written since its last
+// commit. The consumer does not poll until the commit ends.
+func (cl *clients) commitConsumerTxn(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.committing == 0 {
-		cl.net.tickets++
-		m.committing, m.polling = cl.net.tickets, false
+	if m.syncCommitID == 0 {
+		cl.net.lastTicket++
+		m.syncCommitID, m.polling = cl.net.lastTicket, false
 	}
-	cl.offerWork(now, i)
+	cl.startTxnCommit(now, i)
 }
 
-// offerWork begins the commit, with the positions up to which it has written.
-func (cl *clients) offerWork(now sim.Time, i memberID) {
+// startTxnCommit collects the consumer's processed offsets and starts committing its transaction.
+func (cl *clients) startTxnCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.due, m.offered = false, m.offered[:0]
+	m.isCommitDue, m.txnOffsets = false, m.txnOffsets[:0]
 	for k := range m.owned {
-		if o := &m.owned[k]; o.done >= 0 && o.done != o.sent {
-			m.offered = append(m.offered, flatOffset{o.flat, o.done})
-			o.sent = o.done
+		if o := &m.owned[k]; o.processedOffset >= 0 && o.processedOffset != o.committedOffset {
+			m.txnOffsets = append(m.txnOffsets, partitionOffset{o.flatPartition, o.processedOffset})
+			o.committedOffset = o.processedOffset
 		}
 	}
-	m.certain = len(m.uncertain)
-	cl.commit(now, m.writer)
+	m.committingCount = len(m.txnRecords)
+	cl.commitTransaction(now, m.producer)
 }
 
-// workCommitted lets a member go on whose transaction is committed: what it had processed counts now.
-func (cl *clients) workCommitted(now sim.Time, i memberID) {
-	cl.countWork(now, i)
-	cl.resumeWork(now, i)
+// onConsumerTxnCommitted counts the records of a committed transaction as processed and resumes the
+// consumer.
+func (cl *clients) onConsumerTxnCommitted(now sim.Time, i memberID) {
+	cl.countCommittedRecords(now, i)
+	cl.resumeAfterTxn(now, i)
 }
 
-// countWork counts what a member has processed up to the commit that has just been decided.
-func (cl *clients) countWork(now sim.Time, i memberID) {
+// countCommittedRecords counts as processed the records covered by the transaction that the
+// coordinator has just decided to commit.
+func (cl *clients) countCommittedRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	for k := range m.certain {
-		cl.tellRead(now, i, &m.uncertain[k])
-		cl.cluster.noteProcessed(now, m.group, &m.uncertain[k])
+	for k := range m.committingCount {
+		cl.recordProcessed(now, i, &m.txnRecords[k])
+		cl.cluster.countProcessed(now, m.group, &m.txnRecords[k])
 	}
-	m.uncertain, m.certain = slices.Delete(m.uncertain, 0, m.certain), 0
+	m.txnRecords, m.committingCount = slices.Delete(m.txnRecords, 0, m.committingCount), 0
 }
 
-// dropWork is the death of a member: only what its coordinator has decided to commit counts.
-func (cl *clients) dropWork(now sim.Time, i memberID) {
+// settleTxnOnExit settles the open transaction of a consumer whose process exits. Its records count
+// as processed only if the coordinator has already decided to commit them.
+func (cl *clients) settleTxnOnExit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.exactlyOnce() && cl.cluster.producer[m.writer].stint.stage == ended {
-		cl.countWork(now, i)
+	if m.isExactlyOnce() && cl.cluster.producers[m.producer].txnProgress.stage == txnEnded {
+		cl.countCommittedRecords(now, i)
 	}
-	cl.undoWork(i)
-	m.certain, m.due, m.spoiled = 0, false, false
+	cl.discardUncommittedRecords(i)
+	m.committingCount, m.isCommitDue, m.mustAbort = 0, false, false
 }
 
-// undoWork discards what a member has processed and not committed. Those records count as lag again, unless another
-// member has processed them since.
-func (cl *clients) undoWork(i memberID) {
+// discardUncommittedRecords discards the records that a consumer has processed but not committed.
+// They count as lag again, unless another consumer has processed them since.
+func (cl *clients) discardUncommittedRecords(i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.group]
-	for k := range m.uncertain {
-		r := &m.uncertain[k]
-		next := max(r.offset, g.committed[r.flat])
-		if owner := g.owner[r.flat]; owner >= 0 && owner != i {
+	for k := range m.txnRecords {
+		r := &m.txnRecords[k]
+		next := max(r.offset, g.committedOffsets[r.flatPartition])
+		if owner := g.owners[r.flatPartition]; owner >= 0 && owner != i {
 			other := &cl.cluster.consumers.members[owner]
-			next = max(next, other.owned[other.slot[r.flat]].done)
+			next = max(next, other.owned[other.ownedIndex[r.flatPartition]].processedOffset)
 		}
-		g.processed[r.flat] = min(g.processed[r.flat], next)
+		g.processedOffsets[r.flatPartition] = min(g.processedOffsets[r.flatPartition], next)
 	}
-	m.uncertain = m.uncertain[:0]
+	m.txnRecords = m.txnRecords[:0]
 }
 
-// workAborted has a member begin again where its group's offsets are.
-func (cl *clients) workAborted(now sim.Time, i memberID) {
+// onConsumerTxnAborted restarts a consumer from its group's committed offsets after its transaction
+// is aborted.
+func (cl *clients) onConsumerTxnAborted(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.spoiled, m.due, m.certain = false, false, 0
-	m.copies = m.copies[:0]
-	cl.undoWork(i)
-	if m.processing && m.committing == 0 { // franz-go revokes during a poll: the application drops that poll and starts the next
-		cl.net.tickets++
-		m.committing = cl.net.tickets
+	m.mustAbort, m.isCommitDue, m.committingCount = false, false, 0
+	m.forwarded = m.forwarded[:0]
+	cl.discardUncommittedRecords(i)
+	if m.processing && m.syncCommitID == 0 { // franz-go revokes during a poll: the application drops that poll and starts the next
+		cl.net.lastTicket++
+		m.syncCommitID = cl.net.lastTicket
 	}
-	cl.startOver(now, i)
-	cl.resumeWork(now, i)
+	cl.rewindToCommitted(now, i)
+	cl.resumeAfterTxn(now, i)
 }
 
-// resumeWork is the end of a commit, or of an attempt to make one.
-func (cl *clients) resumeWork(now sim.Time, i memberID) {
+// resumeAfterTxn resumes a consumer, and any waiting revocation, after its transaction was
+// committed or aborted.
+func (cl *clients) resumeAfterTxn(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.revoking != 0 {
-		m.revoking = 0
-		cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	if m.revokeCommitID != 0 {
+		m.revokeCommitID = 0
+		cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 			return machine.OnRevoked(now, out)
 		})
 		m = &cl.cluster.consumers.members[i]
 	}
 	switch {
 	case m.down || m.processing:
-	case m.committing != 0:
-		m.committing = 0
+	case m.syncCommitID != 0:
+		m.syncCommitID = 0
 		cl.enterPoll(now, i)
-	case m.polling && m.head < len(m.buffered):
-		cl.pollNow(now, i)
+	case m.polling && m.bufferHead < len(m.fetchBuffer):
+		cl.completePoll(now, i)
 	default:
-		cl.tryConsume(now, i)
+		cl.maybeFetch(now, i)
 	}
 }
 
-// startOver forgets a member's positions, and what it has in hand, and asks for the committed ones.
-func (cl *clients) startOver(now sim.Time, i memberID) {
+// rewindToCommitted discards a consumer's positions and its polled and buffered records, and
+// fetches the committed offsets again.
+func (cl *clients) rewindToCommitted(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.polled, m.processing = m.polled[:0], false
-	m.polls++
+	m.polledRecords, m.processing = m.polledRecords[:0], false
+	m.pollGeneration++
 	for k := range m.owned {
 		o := &m.owned[k]
-		cl.dropChunks(i, o.flat)
-		cl.net.tickets++
+		cl.dropBufferedData(i, o.flatPartition)
+		cl.net.lastTicket++
 		*o = ownedPartition{
-			flat: o.flat, partition: o.partition, fetch: positionUnknown, taken: positionUnknown, done: positionUnknown, sent: -1,
-			lastEpoch: replication.NoEpoch, takenEpoch: replication.NoEpoch, life: cl.net.tickets, asked: -1, unwritten: -1, stopped: m.failed || o.stopped,
+			flatPartition: o.flatPartition, partition: o.partition, fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
+			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastTicket, fetchingFrom: -1, firstUnackedOffset: -1, stopped: m.hasFailed || o.stopped,
 		}
 	}
-	cl.fetchOffsets(now, i)
+	cl.fetchCommittedOffsets(now, i)
 }
 
-// commitFirst is a member that commits the positions behind a poll before it processes that (delivery: at_most_once). It
-// tries until it can; if its group has given its partitions to others it drops the poll, which they get.
-func (cl *clients) commitFirst(now sim.Time, i memberID) {
+// commitBeforeProcessing commits the offsets of a poll before the consumer processes it (delivery:
+// at_most_once), and retries until the commit succeeds. If the group has reassigned the partitions
+// in the meantime, the consumer drops the poll and the new owners read its records.
+func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	for k := range m.owned {
-		m.owned[k].sent = -1
+		m.owned[k].committedOffset = -1
 	}
-	if m.committing = cl.commitPositions(now, i, true); m.committing != 0 {
+	if m.syncCommitID = cl.commitPositions(now, i, true); m.syncCommitID != 0 {
 		return
 	}
-	// Java completes a rebalance in poll() alone, and its commitSync throws meanwhile (ConsumerCoordinator.sendOffsetCommitRequest).
-	if _, err := m.machine.CommitRequest(); err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.config.Client == scenario.Java {
-		cl.firstCommitEnded(now, i, err)
+	// Java completes a rebalance only inside poll(), and commitSync throws until then
+	// (ConsumerCoordinator.sendOffsetCommitRequest).
+	if _, err := m.stateMachine.CommitRequest(); err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.config.Client == scenario.Java {
+		cl.onAtMostOnceCommitDone(now, i, err)
 		return
 	}
-	cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, markersWait)), evCommitFirst, m.node, m.polls)
+	cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
 }
 
-// onCommitFirst tries again.
-func (cl *clients) onCommitFirst(now sim.Time, i memberID, polls int64) {
-	if m := &cl.cluster.consumers.members[i]; !m.down && m.polls == polls && m.committing == 0 {
-		cl.commitFirst(now, i)
+// onAtMostOnceCommitRetry retries the commit that precedes processing, unless the poll has been
+// dropped.
+func (cl *clients) onAtMostOnceCommitRetry(now sim.Time, i memberID, polls int64) {
+	if m := &cl.cluster.consumers.members[i]; !m.down && m.pollGeneration == polls && m.syncCommitID == 0 {
+		cl.commitBeforeProcessing(now, i)
 	}
 }
 
-// firstCommitEnded lets the member process what it has polled, if nobody else will get it.
-func (cl *clients) firstCommitEnded(now sim.Time, i memberID, err groups.GroupError) {
+// onAtMostOnceCommitDone handles the result of the commit that precedes processing. The consumer
+// processes the poll on success, retries on a coordinator error, and otherwise drops the poll.
+func (cl *clients) onAtMostOnceCommitDone(now sim.Time, i memberID, err groups.GroupError) {
 	m := &cl.cluster.consumers.members[i]
-	m.committing = 0
+	m.syncCommitID = 0
 	switch err { //nolint:exhaustive // the others say that the group has gone on without the member
 	case groups.NoGroupError:
-		cl.beginWork(now, i)
+		cl.startProcessing(now, i)
 	case groups.NotCoordinator, groups.CoordinatorNotAvailable, groups.CoordinatorLoading:
-		cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, markersWait)), evCommitFirst, m.node, m.polls)
+		cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
 	default:
-		cl.startOver(now, i)
+		cl.rewindToCommitted(now, i)
 		cl.enterPoll(now, i)
 	}
 }
 
-// revokeWork commits before a member hands partitions over.
-func (cl *clients) revokeWork(now sim.Time, i memberID) {
+// commitTxnBeforeRevoke commits an exactly-once consumer's open transaction before its partitions
+// are revoked.
+func (cl *clients) commitTxnBeforeRevoke(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	cl.net.tickets++
-	m.revoking = cl.net.tickets
-	switch s := &cl.cluster.producer[m.writer].stint; {
-	case s.stage != writing: // the end of the commit that is under way ends this too
+	cl.net.lastTicket++
+	m.revokeCommitID = cl.net.lastTicket
+	switch s := &cl.cluster.producers[m.producer].txnProgress; {
+	case s.stage != txnWriting: // the commit in progress will complete the revocation
 	case s.open:
-		cl.offerWork(now, i)
+		cl.startTxnCommit(now, i)
 	default:
-		cl.resumeWork(now, i)
+		cl.resumeAfterTxn(now, i)
 	}
 }

@@ -8,106 +8,112 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A copied is a record that a member has handed to its producer, and that its group has not committed yet.
-type copied struct {
-	record  recordID // the copy
-	flat    flatID   // where the original stands
-	offset  kafka.Offset
-	life    int64
-	arrived bool
+// A forwardedRecord is a record that a consumer has passed to its producer and whose source offset
+// the group has not committed yet.
+type forwardedRecord struct {
+	record        recordID         // ID of the forwarded copy
+	flatPartition groupPartitionID // partition of the source record
+	offset        kafka.Offset
+	assignmentID  int64
+	isAcked       bool
 }
 
-// forward hands the records of a poll to the member's producer, if its group copies what it reads, or those that it has
-// to try again. A record with a key keeps its partition.
-func (cl *clients) forward(now sim.Time, i memberID) {
+// forwardPolled passes polled records to the consumer's producer: the successfully processed ones
+// if the group forwards its input, or the failed ones if it has a retry topic. A keyed record keeps
+// its partition number.
+func (cl *clients) forwardPolled(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.writer < 0 || m.failed {
+	if m.producer < 0 || m.hasFailed {
 		return
 	}
-	p, copies := &cl.cluster.producer[m.writer], succeeds
+	p, forwardedResult := &cl.cluster.producers[m.producer], attemptSucceeded
 	if m.config.Writer == nil {
-		copies = handsOn
+		forwardedResult = attemptNeedsRetryTopic
 	}
-	for k := range m.polled {
-		r := &m.polled[k]
-		at := m.slot[r.flat]
-		if at < 0 || m.exactlyOnce() && !m.stillOwns(r) {
-			continue // it is another member's
+	for k := range m.polledRecords {
+		r := &m.polledRecords[k]
+		at := m.ownedIndex[r.flatPartition]
+		if at < 0 || m.isExactlyOnce() && !m.stillOwns(r) {
+			continue // the partition now belongs to another consumer
 		}
-		if r.trial != copies {
+		if r.result != forwardedResult {
 			continue
 		}
 		partition := producer.AnyPartition
 		if p.keys != nil {
-			partition = int32(cl.plan.partitions[m.owned[at].partition].number % p.spread)
+			partition = int32(cl.topology.partitions[m.owned[at].partition].number % p.knownPartitions)
 		}
-		if r.trial == handsOn {
-			partition, r.trial = cl.partitionOfRetry(m, r), handedOn
+		if r.result == attemptNeedsRetryTopic {
+			partition, r.result = cl.retryPartitionFor(m, r), attemptSentToRetryTopic
 		}
-		m.copies = append(m.copies, copied{record: recordID(len(cl.cluster.records)), flat: r.flat, offset: r.offset, life: m.owned[at].life})
-		cl.cluster.originals.note(recordID(len(cl.cluster.records)), original{record: r.record, group: int32(m.group)})
-		cl.offer(now, m.writer, partition, cl.cluster.sizes[r.record])
+		m.forwarded = append(m.forwarded, forwardedRecord{record: recordID(len(cl.cluster.records)), flatPartition: r.flatPartition, offset: r.offset, assignmentID: m.owned[at].assignmentID})
+		cl.cluster.originals.addSource(recordID(len(cl.cluster.records)), forwardSource{record: r.record, group: int32(m.group)})
+		cl.produceRecord(now, m.producer, partition, cl.cluster.recordSizes[r.record])
 	}
 }
 
-// full says whether a member's producer has no room, or commits, so that the member reads nothing.
-func (cl *clients) full(m *memberState) bool {
-	return m.writer >= 0 && (cl.cluster.producer[m.writer].machine.Waiting() > 0 || m.exactlyOnce() && cl.cluster.producer[m.writer].stint.stage != writing)
+// isBlockedByProducer reports whether a consumer cannot poll because its producer's buffer is full
+// or its transaction is being committed.
+func (cl *clients) isBlockedByProducer(m *memberState) bool {
+	return m.producer >= 0 && (cl.cluster.producers[m.producer].stateMachine.WaitingCount() > 0 || m.isExactlyOnce() && cl.cluster.producers[m.producer].txnProgress.stage != txnWriting)
 }
 
-// copiesArrived is the answer to a batch of copies: what is in the log may be committed, and there may be room again.
-func (cl *clients) copiesArrived(now sim.Time, i memberID, id batchID) {
+// onForwardAcked handles the acknowledgement of a batch of forwarded records. Their source offsets
+// may now be committed, and a consumer that was blocked by a full producer buffer resumes.
+func (cl *clients) onForwardAcked(now sim.Time, i memberID, id batchID) {
 	m := &cl.cluster.consumers.members[i]
-	for r := cl.cluster.batches[id].first; r >= 0; r = cl.cluster.records[r].next {
-		at, found := slices.BinarySearchFunc(m.copies, r, func(c copied, r recordID) int { return int(c.record - r) })
+	for r := cl.cluster.batches[id].firstRecord; r >= 0; r = cl.cluster.records[r].next {
+		at, found := slices.BinarySearchFunc(m.forwarded, r, func(c forwardedRecord, r recordID) int { return int(c.record - r) })
 		if found {
-			m.copies[at].arrived = true
+			m.forwarded[at].isAcked = true
 		}
 	}
-	first := slices.IndexFunc(m.copies, func(c copied) bool { return !c.arrived })
+	first := slices.IndexFunc(m.forwarded, func(c forwardedRecord) bool { return !c.isAcked })
 	if first < 0 {
-		first = len(m.copies)
+		first = len(m.forwarded)
 	}
-	m.copies = slices.Delete(m.copies, 0, first)
-	if m.polling && m.head < len(m.buffered) {
-		cl.pollNow(now, i)
+	m.forwarded = slices.Delete(m.forwarded, 0, first)
+	if m.polling && m.bufferHead < len(m.fetchBuffer) {
+		cl.completePoll(now, i)
 	}
 }
 
-// copyRefused is a copy that can never be written: the member does nothing more. So does a task of MirrorMaker 2, whose
-// partitions stay with it until somebody restarts it (AbstractWorkerSourceTask.sendRecords,
-// WorkerSourceTask.producerSendFailed).
-func (cl *clients) copyRefused(i memberID) {
+// onForwardRejected stops a consumer after a forwarded record has failed permanently. A MirrorMaker
+// 2 task behaves the same way, and keeps its partitions until it is restarted
+// (AbstractWorkerSourceTask.sendRecords, WorkerSourceTask.producerSendFailed).
+func (cl *clients) onForwardRejected(i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.failed {
+	if m.hasFailed {
 		return
 	}
-	m.failed = true
-	cl.warn(cl.plan.spec.Refused(m.config))
-	cl.goBack(m)
+	m.hasFailed = true
+	cl.warn(cl.topology.spec.RejectedRecordMessage(m.config))
+	cl.rewindToUnacked(m)
 }
 
-// goBack lets what a failed member has read and not written count as unread.
-func (cl *clients) goBack(m *memberState) {
-	m.holdBack()
+// rewindToUnacked stops a failed consumer's partitions and marks the records that it read but did
+// not forward successfully as unprocessed.
+func (cl *clients) rewindToUnacked(m *memberState) {
+	m.updateUnackedOffsets()
 	for k := range m.owned {
 		o := &m.owned[k]
 		o.stopped = true
-		if o.unwritten >= 0 {
-			o.done = o.unwritten
-			cl.cluster.consumers.groups[m.group].processed[o.flat] = o.done
+		if o.firstUnackedOffset >= 0 {
+			o.processedOffset = o.firstUnackedOffset
+			cl.cluster.consumers.groups[m.group].processedOffsets[o.flatPartition] = o.processedOffset
 		}
 	}
 }
 
-// holdBack finds the first record of each partition whose copy has not arrived: no later position is committed.
-func (m *memberState) holdBack() {
+// updateUnackedOffsets finds, for each owned partition, the first record whose forwarded copy is
+// not acknowledged yet. The consumer does not commit past that offset.
+func (m *memberState) updateUnackedOffsets() {
 	for k := range m.owned {
-		m.owned[k].unwritten = -1
+		m.owned[k].firstUnackedOffset = -1
 	}
-	for _, c := range slices.Backward(m.copies) {
-		if at := m.slot[c.flat]; at >= 0 && m.owned[at].life == c.life && !c.arrived {
-			m.owned[at].unwritten = c.offset
+	for _, c := range slices.Backward(m.forwarded) {
+		if at := m.ownedIndex[c.flatPartition]; at >= 0 && m.owned[at].assignmentID == c.assignmentID && !c.isAcked {
+			m.owned[at].firstUnackedOffset = c.offset
 		}
 	}
 }

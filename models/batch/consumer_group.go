@@ -11,220 +11,221 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// startMember starts a group member's process and its client.
+// startMember starts a consumer's process and its Kafka client.
 func (cl *clients) startMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if !m.down {
 		return
 	}
-	cl.net.start(m.node)
-	cl.tellLife(now, m.node, eventlog.Started)
-	m.down, m.failed = false, false
-	if m.writer >= 0 {
-		cl.restartProducer(now, m.writer)
+	cl.net.startProcess(m.node)
+	cl.recordProcessEvent(now, m.node, eventlog.Started)
+	m.down, m.hasFailed = false, false
+	if m.producer >= 0 {
+		cl.restartProducer(now, m.producer)
 		m = &cl.cluster.consumers.members[i]
 	}
-	m.coordinator, m.coordinatorInc = -1, 0
-	m.findTries++
-	m.finding = 0
-	m.seek.number = 0
-	m.kgo.forget(cl.plan.brokers)
-	m.java.forget()
-	m.committing, m.revoking = 0, 0
-	m.metadata = metadataState{asked: -1, answered: -1}
-	if now < sim.Time(prologue) {
-		m.metadata.older = cl.metadataAge(nameOf("member/"+m.config.Name, m.number), cl.plan.groups[m.group].grows, m.config.Config.MetadataMaxAge)
+	m.coordinator, m.coordinatorIncarnation = -1, 0
+	m.findCoordinatorAttempts++
+	m.findCoordinatorID = 0
+	m.lookup.retryID = 0
+	m.kgo.reset(cl.topology.brokerCount)
+	m.java.reset()
+	m.syncCommitID, m.revokeCommitID = 0, 0
+	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
+	if now < sim.Time(prologueDuration) {
+		m.metadata.extraAge = cl.drawMetadataAge(entityName("member/"+m.config.Name, m.number), cl.topology.groups[m.group].gainsPartitions, m.config.Config.MetadataMaxAge)
 	}
-	for b := range m.sources {
-		m.sources[b].peer.inc = notConnected
+	for b := range m.fetchSources {
+		m.fetchSources[b].conn.incarnation = notConnected
 	}
-	for k := range m.leader {
-		m.leader[k], m.epoch[k] = -1, replication.NoEpoch
+	for k := range m.leaders {
+		m.leaders[k], m.leaderEpochs[k] = -1, replication.NoEpoch
 	}
-	m.commitAt = now.Add(cl.firstCommit(now, m))
+	m.nextAutoCommitAt = now.Add(cl.firstAutoCommitDelay(now, m))
 	if m.config.Commit == scenario.CommitAfterProcessing {
-		cl.engine.Schedule(m.commitAt, evCommitDue, m.node, int64(cl.net.processes[m.node].inc))
+		cl.engine.Schedule(m.nextAutoCommitAt, evCommitDue, m.node, int64(cl.net.processes[m.node].incarnation))
 	}
-	if now.Sub(sim.Time(prologue)) >= cl.plan.groups[m.group].migrates {
-		migrated := cl.plan.spec.Migrated(m.group)
-		m.machine.Migrate(groups.MemberOf(&migrated, m.number, cl.plan.topicsOf(m.group)))
+	if now.Sub(sim.Time(prologueDuration)) >= cl.topology.groups[m.group].migratesAt {
+		migrated := cl.topology.spec.MigratedGroup(m.group)
+		m.stateMachine.Migrate(groups.NewMemberConfig(&migrated, m.number, cl.topology.finalPartitionCounts(m.group)))
 	}
-	cl.wantMetadata(now, i, refreshNow)
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.refreshMetadata(now, i, refreshNow)
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.Start(now, out)
 	})
 	cl.enterPoll(now, i)
 }
 
-// firstCommit is how long after its start a member's first automatic commit is
-// due: the interval. A member that is there when the scenario begins was started
-// long before, so that its commits have any phase by then: its own, or that of the
-// whole group where a rebalance sets it (commitDue).
-func (cl *clients) firstCommit(now sim.Time, m *memberState) time.Duration {
+// firstAutoCommitDelay returns the time from a consumer's start to its first automatic commit,
+// which is normally the commit interval. A consumer that exists when the scenario begins is assumed
+// to have started long before, so it gets a random phase. The whole group shares one phase if a
+// rebalance restarts the interval (see autoCommitDueAt).
+func (cl *clients) firstAutoCommitDelay(now sim.Time, m *memberState) time.Duration {
 	interval := m.config.Config.AutoCommitInterval
-	if now >= sim.Time(prologue) || interval <= 0 {
+	if now >= sim.Time(prologueDuration) || interval <= 0 {
 		return interval
 	}
 	number := m.number
 	if m.config.Client == scenario.Java && m.config.Protocol != scenario.ConsumerProtocol {
 		number = 0
 	}
-	phase := rng.New(cl.seed, nameOf("member/"+m.config.Name, number), "commit phase")
+	phase := rng.New(cl.seed, entityName("member/"+m.config.Name, number), "commit phase")
 	return phase.UniformDuration(0, interval)
 }
 
-// crashMember kills a member: what it had processed counts, the rest of its poll
-// is forgotten, and the group hears of it when the session ends.
+// crashMember kills a consumer. Records that it has finished count as processed, and the rest of
+// its poll is discarded. The coordinator notices the crash when the session times out.
 func (cl *clients) crashMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if m.down {
 		return
 	}
-	if m.processing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // else nobody will copy it
-		cl.deliver(now, i)
+	if m.processing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // an at-most-once forwarder never forwards these records
+		cl.settlePolledRecords(now, i)
 	}
-	cl.endMember(now, i)
+	cl.exitMember(now, i)
 }
 
-// endMember is the end of a member's process: what its client held is gone.
-func (cl *clients) endMember(now sim.Time, i memberID) {
+// exitMember ends a consumer's process and discards all of its client state.
+func (cl *clients) exitMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	how := eventlog.Died
-	if m.stop == leaving {
-		how = eventlog.Exited
+	exitKind := eventlog.Killed
+	if m.stopStage == leavingGroup {
+		exitKind = eventlog.Exited
 	}
-	cl.tellLife(now, m.node, how)
+	cl.recordProcessEvent(now, m.node, exitKind)
 	m.down = true
-	m.stop, m.goodbye, m.returns = notStopping, 0, false
-	m.committing, m.revoking = 0, 0
+	m.stopStage, m.leaveSequence, m.restartAfterClose = notStopping, 0, false
+	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.dropAutoCommit()
-	cl.dropWork(now, i)
-	if m.copies = m.copies[:0]; m.writer >= 0 {
-		cl.crashProducer(now, m.writer)
+	cl.settleTxnOnExit(now, i)
+	if m.forwarded = m.forwarded[:0]; m.producer >= 0 {
+		cl.crashProducer(now, m.producer)
 	}
 	m.polling, m.processing = false, false
-	m.polls++
+	m.pollGeneration++
 	for len(m.owned) > 0 {
-		cl.giveUp(now, i, m.owned[len(m.owned)-1].flat)
+		cl.releasePartition(now, i, m.owned[len(m.owned)-1].flatPartition)
 	}
-	for _, c := range m.buffered[m.head:] {
+	for _, c := range m.fetchBuffer[m.bufferHead:] {
 		cl.freeChunk(c)
 	}
-	m.buffered, m.head = m.buffered[:0], 0
-	for b := range m.sources {
-		s := &m.sources[b]
-		s.inFlight, s.session = false, 0
-		if s.parked != noMessage {
-			cl.net.free(s.parked)
-			s.parked = noMessage
+	m.fetchBuffer, m.bufferHead = m.fetchBuffer[:0], 0
+	for b := range m.fetchSources {
+		s := &m.fetchSources[b]
+		s.inFlight, s.requestID = false, 0
+		if s.parkedFetch != noMessage {
+			cl.net.freeMessage(s.parkedFetch)
+			s.parkedFetch = noMessage
 		}
 	}
-	m.machine.Crash()
-	m.finding, m.seek.number = 0, 0
-	cl.metadataAsked[m.node]++
-	cl.net.die(now, m.node, false)
+	m.stateMachine.Crash()
+	m.findCoordinatorID, m.lookup.retryID = 0, 0
+	cl.metadataRequestNumbers[m.node]++
+	cl.net.killProcess(now, m.node, false)
 }
 
-// pauseMember freezes a member's process.
+// pauseMember pauses a consumer's process, including its producer.
 func (cl *clients) pauseMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	cl.net.freeze(now, m.node)
-	if m.writer >= 0 {
-		cl.net.freeze(now, cl.producerNode(m.writer))
+	cl.net.pauseProcess(now, m.node)
+	if m.producer >= 0 {
+		cl.net.pauseProcess(now, cl.producerNode(m.producer))
 	}
-	cl.tellLife(now, m.node, eventlog.Froze)
+	cl.recordProcessEvent(now, m.node, eventlog.Paused)
 	for k := range m.owned {
-		cl.stopConsuming(now, m.group, m.owned[k].flat)
+		cl.markUnconsumed(now, m.group, m.owned[k].flatPartition)
 	}
 }
 
-// resumeMember lets a frozen member go on, in the middle of what it was doing.
+// resumeMember resumes a paused consumer at the point where it was interrupted.
 func (cl *clients) resumeMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if p := &cl.net.processes[m.node]; p.paused {
-		cl.replanWork(p.pausedAt, now, i)
+		cl.rescheduleProcessing(p.pausedAt, now, i)
 	}
-	cl.net.thaw(now, m.node)
-	if m.writer >= 0 {
-		cl.net.thaw(now, cl.producerNode(m.writer))
+	cl.net.resumeProcess(now, m.node)
+	if m.producer >= 0 {
+		cl.net.resumeProcess(now, cl.producerNode(m.producer))
 	}
-	cl.tellLife(now, m.node, eventlog.Resumed)
+	cl.recordProcessEvent(now, m.node, eventlog.Resumed)
 }
 
-// onMemberWake is a wake-up of a member's machine.
+// onMemberWake handles a timer of a consumer's group state machine.
 func (cl *clients) onMemberWake(now sim.Time, i memberID, at int64) {
 	m := &cl.cluster.consumers.members[i]
 	if m.down || int64(m.wakeAt) != at {
 		return
 	}
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnWake(now, out)
 	})
-	cl.tryConsume(now, i)
+	cl.maybeFetch(now, i)
 }
 
-// emptyPoll is how soon a Java application that got nothing polls again: the
-// timeout of its poll. 100 ms is what Kafka's own examples have.
-const emptyPoll = 100 * time.Millisecond
+// javaPollTimeout is the poll timeout of a Java application, and so the time between two empty
+// polls. Kafka's own examples use 100 ms.
+const javaPollTimeout = 100 * time.Millisecond
 
-// onCommitDue is kgo's commit timer, and for Java the empty poll at which the
-// interval is found to be over. If a Java application is at work then, its next
-// poll commits and begins the interval anew (autoCommit).
-func (cl *clients) onCommitDue(now sim.Time, i memberID, inc int64) {
+// onAutoCommitDue handles the end of the auto-commit interval: franz-go's commit timer, or the
+// first empty Java poll after the interval. A Java application that is busy processing commits and
+// restarts the interval at its next poll instead (see maybeAutoCommit).
+func (cl *clients) onAutoCommitDue(now sim.Time, i memberID, inc int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.stop == leaving || int64(cl.net.processes[m.node].inc) != inc {
+	if m.down || m.stopStage == leavingGroup || int64(cl.net.processes[m.node].incarnation) != inc {
 		return
 	}
 	next := now.Add(m.config.Config.AutoCommitInterval)
 	if m.config.Client == scenario.Java {
 		if m.polling {
-			cl.autoCommit(now, i)
+			cl.maybeAutoCommit(now, i)
 		}
-		if m = &cl.cluster.consumers.members[i]; m.commitDue() > now {
-			next = m.commitDue()
+		if m = &cl.cluster.consumers.members[i]; m.autoCommitDueAt() > now {
+			next = m.autoCommitDueAt()
 		}
-		next = max(next, now.Add(emptyPoll))
+		next = max(next, now.Add(javaPollTimeout))
 	} else {
-		cl.commitTick(now, i)
+		cl.onKgoCommitTimer(now, i)
 	}
 	cl.engine.Schedule(next, evCommitDue, m.node, inc)
 }
 
-// onCommitSilent gives up the commit that somebody waits for.
-func (cl *clients) onCommitSilent(now sim.Time, i memberID, ticket int64) {
-	cl.commitAnswered(now, i, ticket, groups.CoordinatorNotAvailable)
+// onCommitTimeout fails an offset commit whose response has not arrived in time.
+func (cl *clients) onCommitTimeout(now sim.Time, i memberID, ticket int64) {
+	cl.onCommitResult(now, i, ticket, groups.CoordinatorNotAvailable)
 }
 
-// onGroupSilent is the end of a member's patience with one group request.
-func (cl *clients) onGroupSilent(now sim.Time, i memberID, arg int64) {
+// onGroupRequestTimeout treats the coordinator as lost if the group request with sequence number
+// arg is still unanswered.
+func (cl *clients) onGroupRequestTimeout(now sim.Time, i memberID, arg int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.answered >= arg || m.seek.number != 0 { // who seeks its coordinator has no request under way
+	if m.down || m.lastResponseSequence >= arg || m.lookup.retryID != 0 { // no request is in flight during a coordinator lookup
 		return
 	}
-	cl.coordinatorLost(now, i)
+	cl.onCoordinatorLost(now, i)
 }
 
-// resetMembers tells the members that fetch from a dead process, or have it as
-// their coordinator.
+// resetMembers schedules a connection reset for every consumer that is fetching from broker b or
+// uses it as coordinator, after the broker's process has died.
 func (cl *clients) resetMembers(now sim.Time, b nodeID) {
 	for i := range cl.cluster.consumers.members {
 		m := &cl.cluster.consumers.members[i]
-		if !m.down && (m.sources[b].inFlight || m.coordinator == b) && cl.net.reachable(b, m.node) {
-			cl.engine.Schedule(now.Add(cl.net.delayBetween(b, m.node, int32(m.node))), evClientReset, m.node, int64(b)<<32|int64(cl.net.processes[b].inc))
+		if !m.down && (m.fetchSources[b].inFlight || m.coordinator == b) && cl.net.canReach(b, m.node) {
+			cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(b, m.node, int32(m.node))), evClientReset, m.node, int64(b)<<32|int64(cl.net.processes[b].incarnation))
 		}
 	}
 }
 
-// memberReset is a broker's process closing its connections to a member.
-func (cl *clients) memberReset(now sim.Time, node, b nodeID, inc incarnation) {
+// onMemberConnReset handles broker b closing its connections to a consumer.
+func (cl *clients) onMemberConnReset(now sim.Time, node, b nodeID, inc incarnation) {
 	i := cl.memberOf(node)
 	m := &cl.cluster.consumers.members[i]
 	if m.down {
 		return
 	}
-	cl.sourceFailed(now, i, b)
-	if m = &cl.cluster.consumers.members[i]; m.coordinator == b && m.coordinatorInc == inc {
-		m.kgo.peers[b].inc = notConnected
-		cl.coordinatorLost(now, i)
+	cl.onConsumerFetchFailed(now, i, b)
+	if m = &cl.cluster.consumers.members[i]; m.coordinator == b && m.coordinatorIncarnation == inc {
+		m.kgo.conns[b].incarnation = notConnected
+		cl.onCoordinatorLost(now, i)
 	}
 }

@@ -9,205 +9,210 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An autoCommit is kgo's automatic commit under way. There is one at a time: what the
-// timer brings meanwhile waits for it (groupConsumer.commit, "waiting for prior commit
-// to finish before issuing another"), with the positions of its own tick. Of
-// Java's, which do not wait for each other, it has the ticket of the last one and the timer.
-type autoCommit struct {
-	request groups.GroupRequest
-	parts   []part   // positions of its tick; empty: none is under way
-	since   sim.Time // when it was first sent
-	tries   int
-	ticket  int64 // of the request that is not answered; 0: it backs off
-	timer   int64 // number of the back-off
-	stale   bool  // its next try goes to a coordinator that was looked up before the back-off
-	refused bool  // by the coordinator, whom its next try looks up anew
+// An autoCommitState tracks a consumer's automatic commit in progress. franz-go sends one at a
+// time: if the timer fires again, the new commit waits, with the positions captured at that tick
+// (groupConsumer.commit, "waiting for prior commit to finish before issuing another"). Java commits
+// do not wait for each other, so Java uses only requestID, for its latest commit, and
+// backoffGeneration.
+type autoCommitState struct {
+	request             groups.GroupRequest
+	parts               []partitionData // positions being committed; empty if no commit is in progress
+	firstAttemptAt      sim.Time        // when the commit was first sent
+	attempts            int
+	requestID           int64 // ID of the unanswered request, or 0 during a backoff
+	backoffGeneration   int64 // identifies the current backoff timer
+	hasStaleCoordinator bool  // the next attempt goes to a coordinator found before the backoff
+	wasRejected         bool  // the last attempt failed, so the next one looks up the coordinator again
 
 	nextRequest groups.GroupRequest
-	next        []part // the one that waits; empty: none
+	nextParts   []partitionData // positions of the queued commit; empty if there is none
 }
 
-// Limits of kgo's requests (franz-go, pkg/kgo/config.go: requestRetries,
-// retryTimeout).
+// Retry limits of franz-go requests (pkg/kgo/config.go: requestRetries, retryTimeout).
 const (
 	kgoRequestRetries = 20
 	kgoRetryTimeout   = 30 * time.Second
 )
 
-// commitTick is kgo's commit timer.
-func (cl *clients) commitTick(now sim.Time, i memberID) {
+// onKgoCommitTimer starts a franz-go automatic commit, or queues it if one is in progress.
+func (cl *clients) onKgoCommitTimer(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	c := &m.auto
-	request, err := m.machine.CommitRequest()
+	c := &m.autoCommit
+	request, err := m.stateMachine.CommitRequest()
 	if err != groups.NoGroupError {
 		return
 	}
 	if len(c.parts) > 0 {
-		c.nextRequest, c.next = request, m.uncommitted(c.next[:0])
+		c.nextRequest, c.nextParts = request, m.appendUncommitted(c.nextParts[:0])
 		return
 	}
-	c.request, c.parts = request, m.uncommitted(c.parts[:0])
+	c.request, c.parts = request, m.appendUncommitted(c.parts[:0])
 	cl.beginAutoCommit(now, i)
 }
 
-// uncommitted appends the positions that the group does not know.
-func (m *memberState) uncommitted(parts []part) []part {
-	if m.writer >= 0 && m.config.Delivery != scenario.AtMostOnce {
-		m.holdBack()
+// appendUncommitted appends to parts the consumer's positions that changed since its last commit.
+func (m *memberState) appendUncommitted(parts []partitionData) []partitionData {
+	if m.producer >= 0 && m.config.Delivery != scenario.AtMostOnce {
+		m.updateUnackedOffsets()
 	}
 	for k := range m.owned {
 		o := &m.owned[k]
-		at := o.done
+		at := o.processedOffset
 		if m.config.Commit == scenario.CommitBeforeProcessing {
-			at = o.taken
+			at = o.polledOffset
 		}
-		if o.unwritten >= 0 {
-			at = min(at, o.unwritten)
+		if o.firstUnackedOffset >= 0 {
+			at = min(at, o.firstUnackedOffset)
 		}
-		if at >= 0 && at != o.sent {
-			parts = append(parts, part{flat: o.flat, from: at})
+		if at >= 0 && at != o.committedOffset {
+			parts = append(parts, partitionData{groupPartition: o.flatPartition, from: at})
 		}
 	}
 	return parts
 }
 
 func (cl *clients) beginAutoCommit(now sim.Time, i memberID) {
-	c := &cl.cluster.consumers.members[i].auto
+	c := &cl.cluster.consumers.members[i].autoCommit
 	if len(c.parts) == 0 {
 		return
 	}
-	c.since, c.tries, c.stale, c.refused = now, 0, false, false
+	c.firstAttemptAt, c.attempts, c.hasStaleCoordinator, c.wasRejected = now, 0, false, false
 	cl.tryAutoCommit(now, i)
 }
 
-// tryAutoCommit sends an automatic commit to the coordinator. Where none is known it
-// asks any broker, from the second try on (lookAround); the first one is lost with the
-// connection. Seen in kgo 1.22's log: commits that came 7.5 and 12.5 s after their tick
-// where the coordinator had died and another was elected after 5.
+// tryAutoCommit makes one attempt to send an automatic commit. If no coordinator is known, the
+// first attempt fails with the connection, and later attempts look the coordinator up (see
+// lookUpCoordinator). This matches the log of franz-go 1.22, where commits arrived 7.5 s and 12.5 s
+// after their tick when the coordinator had died and its successor was elected after 5 s.
 func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	c := &m.auto
-	c.tries++
-	if c.refused && !c.stale && m.coordinator >= 0 {
-		found, late, over := cl.lookAround(now, i)
-		if over {
+	c := &m.autoCommit
+	c.attempts++
+	if c.wasRejected && !c.hasStaleCoordinator && m.coordinator >= 0 {
+		found, stale, gaveUp := cl.lookUpCoordinator(now, i)
+		if gaveUp {
 			cl.endAutoCommit(now, i)
 			return
 		}
-		if c.stale = late; late || found < 0 {
-			cl.autoCommitFailed(now, i)
+		if c.hasStaleCoordinator = stale; stale || found < 0 {
+			cl.onAutoCommitFailed(now, i)
 			return
 		}
-		c.refused = false
-		m.coordinator, m.coordinatorInc = found, cl.net.incarnation(found)
+		c.wasRejected = false
+		m.coordinator, m.coordinatorIncarnation = found, cl.net.incarnationOf(found)
 	}
 	switch {
-	case c.stale:
-		c.stale = false
-		cl.autoCommitFailed(now, i)
+	case c.hasStaleCoordinator:
+		c.hasStaleCoordinator = false
+		cl.onAutoCommitFailed(now, i)
 	case m.coordinator >= 0:
-		c.ticket = cl.sendCommit(now, i, &c.request, c.parts)
-		cl.engine.Schedule(now.Add(m.machine.RequestTimeout(groups.OffsetCommit)), evCommitSilent, m.node, c.ticket)
-	case c.tries > 1:
-		_, late, over := cl.lookAround(now, i)
-		if over {
+		c.requestID = cl.sendCommit(now, i, &c.request, c.parts)
+		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, c.requestID)
+	case c.attempts > 1:
+		_, stale, gaveUp := cl.lookUpCoordinator(now, i)
+		if gaveUp {
 			cl.endAutoCommit(now, i)
 			return
 		}
-		c.stale = late
-		cl.autoCommitFailed(now, i)
+		c.hasStaleCoordinator = stale
+		cl.onAutoCommitFailed(now, i)
 	default:
-		cl.autoCommitFailed(now, i)
+		cl.onAutoCommitFailed(now, i)
 	}
 }
 
-// autoCommitFailed backs off after a try, or gives up.
-func (cl *clients) autoCommitFailed(now sim.Time, i memberID) {
+// onAutoCommitFailed schedules the next attempt of an automatic commit after a backoff, or gives up
+// if the retries are exhausted.
+func (cl *clients) onAutoCommitFailed(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	c, config := &m.auto, &m.config.Config
-	c.ticket = 0
-	wait := producer.BackOff(&m.backoffs, m.config.Client, config.RetryBackoff, config.RetryBackoffMax, int32(c.tries-1))
-	if c.tries > kgoRequestRetries || now.Add(wait).Sub(c.since) > kgoRetryTimeout {
+	c, config := &m.autoCommit, &m.config.Config
+	c.requestID = 0
+	wait := producer.BackOff(&m.backoffRandom, m.config.Client, config.RetryBackoff, config.RetryBackoffMax, int32(c.attempts-1))
+	if c.attempts > kgoRequestRetries || now.Add(wait).Sub(c.firstAttemptAt) > kgoRetryTimeout {
 		cl.endAutoCommit(now, i)
 		return
 	}
-	c.timer++
-	cl.engine.Schedule(now.Add(wait), evCommitRetry, m.node, c.timer)
+	c.backoffGeneration++
+	cl.engine.Schedule(now.Add(wait), evCommitRetry, m.node, c.backoffGeneration)
 }
 
-// onCommitRetry ends a back-off.
+// onCommitRetry retries an automatic commit when its backoff ends.
 func (cl *clients) onCommitRetry(now sim.Time, i memberID, timer int64) {
 	m := &cl.cluster.consumers.members[i]
-	switch c := &m.auto; {
-	case m.down || c.timer != timer || c.ticket != 0:
+	switch c := &m.autoCommit; {
+	case m.down || c.backoffGeneration != timer || c.requestID != 0:
 	case len(c.parts) > 0:
 		cl.tryAutoCommit(now, i)
 	case m.polling:
-		cl.autoCommit(now, i)
+		cl.maybeAutoCommit(now, i)
 	}
 }
 
-// autoCommitAnswered is the answer to an automatic commit, or its final failure.
-func (cl *clients) autoCommitAnswered(now sim.Time, i memberID, err groups.GroupError) {
+// onAutoCommitResponse handles the response to an automatic commit, or the failure of its request.
+func (cl *clients) onAutoCommitResponse(now sim.Time, i memberID, err groups.GroupError) {
 	m := &cl.cluster.consumers.members[i]
-	c := &m.auto
+	c := &m.autoCommit
 	switch err { //nolint:exhaustive // the others end it
 	case groups.NotCoordinator, groups.CoordinatorNotAvailable, groups.CoordinatorLoading:
-		if !m.franzGo() {
-			cl.commitSoon(now, i)
+		if !m.isFranzGo() {
+			cl.retryJavaAutoCommit(now, i)
 			return
 		}
-		c.refused = true // client.go maybeDeleteStaleCoordinator
-		cl.autoCommitFailed(now, i)
+		c.wasRejected = true // client.go maybeDeleteStaleCoordinator
+		cl.onAutoCommitFailed(now, i)
 		return
 	case groups.NoGroupError:
 		for k := range c.parts {
-			if at := m.slot[c.parts[k].flat]; at >= 0 {
-				m.owned[at].sent = c.parts[k].from
+			if at := m.ownedIndex[c.parts[k].groupPartition]; at >= 0 {
+				m.owned[at].committedOffset = c.parts[k].from
 			}
 		}
 	}
 	cl.endAutoCommit(now, i)
 }
 
-// commitSoon makes Java's next automatic commit due after retry.backoff.ms, not after its interval
-// (ConsumerCoordinator.autoCommitOffsetsAsync, CommitRequestManager.maybeResetTimerWithBackoff).
-func (cl *clients) commitSoon(now sim.Time, i memberID) {
+// retryJavaAutoCommit makes a Java consumer's next automatic commit due after retry.backoff.ms
+// instead of the commit interval (ConsumerCoordinator.autoCommitOffsetsAsync,
+// CommitRequestManager.maybeResetTimerWithBackoff).
+func (cl *clients) retryJavaAutoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.dropAutoCommit()
 	for k := range m.owned {
-		m.owned[k].sent = -1
+		m.owned[k].committedOffset = -1
 	}
-	m.commitAt = now.Add(m.config.Config.RetryBackoff)
-	cl.engine.Schedule(m.commitAt, evCommitRetry, m.node, m.auto.timer)
+	m.nextAutoCommitAt = now.Add(m.config.Config.RetryBackoff)
+	cl.engine.Schedule(m.nextAutoCommitAt, evCommitRetry, m.node, m.autoCommit.backoffGeneration)
 }
 
-// resumeCommits is a Java member that has a coordinator again. A commit that was under way has failed with
-// the connection to the old one (AbstractCoordinator.markCoordinatorUnknown); one that fell due is sent now.
+// resumeCommits resumes a Java consumer's automatic commits once it has a coordinator again. A
+// commit in flight has failed with the connection to the old coordinator and is retried
+// (AbstractCoordinator.markCoordinatorUnknown). A commit that became due in the meantime is sent
+// now.
 func (cl *clients) resumeCommits(now sim.Time, i memberID) {
 	switch m := &cl.cluster.consumers.members[i]; {
-	case m.franzGo():
-	case m.auto.ticket != 0:
-		cl.commitSoon(now, i)
+	case m.isFranzGo():
+	case m.autoCommit.requestID != 0:
+		cl.retryJavaAutoCommit(now, i)
 	case m.polling:
-		cl.autoCommit(now, i)
+		cl.maybeAutoCommit(now, i)
 	}
 }
 
-// endAutoCommit lets the commit go on that waits.
+// endAutoCommit finishes the current automatic commit and starts the queued one, if any.
 func (cl *clients) endAutoCommit(now sim.Time, i memberID) {
-	c := &cl.cluster.consumers.members[i].auto
-	c.ticket = 0
-	c.timer++
+	c := &cl.cluster.consumers.members[i].autoCommit
+	c.requestID = 0
+	c.backoffGeneration++
 	c.request, c.nextRequest = c.nextRequest, groups.GroupRequest{}
-	c.parts, c.next = c.next, c.parts[:0]
+	c.parts, c.nextParts = c.nextParts, c.parts[:0]
 	cl.beginAutoCommit(now, i)
 }
 
-// dropAutoCommit forgets automatic commits: a later one says all that they would.
+// dropAutoCommit discards the current and the queued automatic commit, which a later commit
+// supersedes.
 func (m *memberState) dropAutoCommit() {
-	c := &m.auto
-	c.ticket = 0
-	c.timer++
-	c.parts, c.next = c.parts[:0], c.next[:0]
+	c := &m.autoCommit
+	c.requestID = 0
+	c.backoffGeneration++
+	c.parts, c.nextParts = c.parts[:0], c.nextParts[:0]
 }

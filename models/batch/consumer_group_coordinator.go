@@ -6,147 +6,148 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A seeker is a kgo member's group request (a heartbeat, a JoinGroup, a SyncGroup) whose
-// coordinator's process has ended, from one try to the next (pkg/kgo/client.go
-// retryable.Request, handleReqWithCoordinator). The client's look-up (findCoordinator) goes
-// on beside it, for commits and positions; the group loop hears of what it found when the
-// next try is due.
-type seeker struct {
-	number int64    // ticket of the next try; 0: no request is without its coordinator
-	since  sim.Time // its first try
-	tries  int32
-	unread bool   // the next try is lost with a connection of which kgo has not heard the end
-	known  nodeID // broker that the next try goes to; -1: it asks for the coordinator
+// A coordinatorLookup tracks the retries of a franz-go group request (Heartbeat, JoinGroup or
+// SyncGroup) after the coordinator's process has exited (pkg/kgo/client.go retryable.Request,
+// handleReqWithCoordinator). The client's own lookup for commits and offsets (findCoordinator) runs
+// in parallel, and the group loop sees its result only when the next attempt is due.
+type coordinatorLookup struct {
+	retryID        int64    // ID of the next attempt, or 0 if no lookup is in progress
+	firstAttemptAt sim.Time // time of the request's first attempt
+	attempts       int32
+	hasDeadConn    bool   // the next attempt fails on a connection whose closure franz-go has not noticed
+	target         nodeID // broker for the next attempt, or -1 to look up the coordinator first
 }
 
-// askAny is a FindCoordinator to any broker: the one that it names, or -1; refused says
-// that nobody listens there. All else that goes wrong is retriable: no coordinator yet, a
-// connection that has ended unheard, a machine that does not answer (the 10 s that kgo
-// waits for that one are left out).
-func (cl *clients) askAny(now sim.Time, i memberID) (coordinator nodeID, refused bool) {
+// queryAnyBrokerForCoordinator simulates a FindCoordinator request to the next broker in the
+// rotation, and returns the coordinator or -1. rejected is true if the broker's port is closed. All
+// other failures are retriable: no coordinator yet, a connection that closed unnoticed, or an
+// unresponsive machine (for which franz-go's 10 s wait is not modelled).
+func (cl *clients) queryAnyBrokerForCoordinator(now sim.Time, i memberID) (coordinator nodeID, rejected bool) {
 	m := &cl.cluster.consumers.members[i]
-	b, seed := m.kgo.next(cl.plan.brokers)
-	process, p := &cl.net.processes[b], &m.kgo.peers[b]
-	connected := !seed && p.open(now)
+	b, seed := m.kgo.next(cl.topology.brokerCount)
+	process, p := &cl.net.processes[b], &m.kgo.conns[b]
+	connected := !seed && p.isOpen(now)
 	switch {
-	case !process.hostUp || process.paused || !cl.net.reachable(m.node, b):
+	case !process.hostUp || process.paused || !cl.net.canReach(m.node, b):
 		return -1, false
-	case connected && (!process.up || process.inc != p.inc):
-		p.inc = notConnected
+	case connected && (!process.up || process.incarnation != p.incarnation):
+		p.incarnation = notConnected
 		return -1, false
-	case !process.up || !cl.net.serving(b):
+	case !process.up || !cl.net.isServing(b):
 		return -1, true
 	}
 	return cl.servers.coordinatorFor(b, m.group), false
 }
 
-// lookAround is a kgo request asking for its coordinator before a try. Where the port of
-// the broker that it asks is closed, it asks another one at once and backs off only then,
-// so that its next try goes to whoever was the coordinator before (late). If it has no
-// answer there either, whatever the reason, the request is over: what is retried is a
-// change from one broker to another, and there was none before and is none now (client.go
-// retryable.Request, shouldRetryNext, next != br).
-func (cl *clients) lookAround(now sim.Time, i memberID) (coordinator nodeID, late, over bool) {
-	coordinator, refused := cl.askAny(now, i)
-	if !refused {
+// lookUpCoordinator simulates the coordinator lookup that precedes an attempt of a franz-go
+// request. If the first broker's port is closed, franz-go queries a second broker at once and backs
+// off only afterwards, so the next attempt uses a result from before the backoff (stale).
+//
+// If the second query also fails, for any reason, the request fails for good (gaveUp). franz-go
+// retries only when the target broker changes, and here there is no target before or after
+// (client.go retryable.Request, shouldRetryNext, next != br).
+func (cl *clients) lookUpCoordinator(now sim.Time, i memberID) (coordinator nodeID, stale, gaveUp bool) {
+	coordinator, rejected := cl.queryAnyBrokerForCoordinator(now, i)
+	if !rejected {
 		return coordinator, false, false
 	}
-	coordinator, _ = cl.askAny(now, i)
+	coordinator, _ = cl.queryAnyBrokerForCoordinator(now, i)
 	return coordinator, true, coordinator < 0
 }
 
-// seekCoordinator begins the tries of a kgo member's next group request, which goes to
-// broker known, whose process has ended; -1: to nobody yet.
-func (cl *clients) seekCoordinator(now sim.Time, i memberID, known nodeID) {
+// startCoordinatorLookup starts the retry loop for a franz-go consumer's next group request. target
+// is the former coordinator, whose process has exited, or -1 if no coordinator is known.
+func (cl *clients) startCoordinatorLookup(now sim.Time, i memberID, target nodeID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.stop == leaving || !m.franzGo() {
+	if m.down || m.stopStage == leavingGroup || !m.isFranzGo() {
 		return
 	}
-	at, tries := m.machine.NextTry()
+	at, tries := m.stateMachine.NextAttempt()
 	if at == sim.Never {
-		cl.endSeek(now, i)
+		cl.endCoordinatorLookup(now, i)
 		return
 	}
 	at = max(at, now)
-	s := &m.seek
-	s.known, s.tries, s.since = known, int32(tries), at
-	s.unread = known >= 0 && tries == 0
-	cl.net.tickets++
-	s.number = cl.net.tickets
-	cl.engine.Schedule(at, evGroupRetry, m.node, s.number)
+	s := &m.lookup
+	s.target, s.attempts, s.firstAttemptAt = target, int32(tries), at
+	s.hasDeadConn = target >= 0 && tries == 0
+	cl.net.lastTicket++
+	s.retryID = cl.net.lastTicket
+	cl.engine.Schedule(at, evGroupRetry, m.node, s.retryID)
 }
 
-// onGroupRetry is one more try.
+// onGroupRetry makes the next attempt of a franz-go group request that has lost its coordinator.
 func (cl *clients) onGroupRetry(now sim.Time, i memberID, number int64) {
 	m := &cl.cluster.consumers.members[i]
-	s := &m.seek
-	if m.down || s.number != number {
+	s := &m.lookup
+	if m.down || s.retryID != number {
 		return
 	}
 	var found nodeID
-	var late bool
+	var stale bool
 	switch {
-	case s.unread:
-		s.unread = false
-		cl.seekAgain(now, i)
+	case s.hasDeadConn:
+		s.hasDeadConn = false
+		cl.backOffCoordinatorLookup(now, i)
 		return
-	case s.known >= 0:
-		found, s.known = s.known, -1
+	case s.target >= 0:
+		found, s.target = s.target, -1
 	default:
-		var over bool
-		if found, late, over = cl.lookAround(now, i); over {
-			cl.requestFailed(now, i)
+		var gaveUp bool
+		if found, stale, gaveUp = cl.lookUpCoordinator(now, i); gaveUp {
+			cl.onGroupRequestFailed(now, i)
 			return
 		}
 	}
 	switch {
-	case late:
-		s.known = found
-	case found >= 0 && cl.net.processes[found].up && cl.net.serving(found):
-		cl.endSeek(now, i)
+	case stale:
+		s.target = found
+	case found >= 0 && cl.net.processes[found].up && cl.net.isServing(found):
+		cl.endCoordinatorLookup(now, i)
 		return
 	}
-	cl.seekAgain(now, i)
+	cl.backOffCoordinatorLookup(now, i)
 }
 
-// seekAgain backs off before the next try, or gives the request up.
-func (cl *clients) seekAgain(now sim.Time, i memberID) {
+// backOffCoordinatorLookup schedules the next attempt of a group request after a backoff, or fails
+// the request if the retries are exhausted.
+func (cl *clients) backOffCoordinatorLookup(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	s, c := &m.seek, &m.config.Config
-	wait := producer.BackOff(&m.kgo.draws, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.tries)
-	s.tries++
-	if s.tries > kgoRequestRetries || now.Add(wait).Sub(s.since) > c.SessionTimeout {
-		cl.requestFailed(now, i)
+	s, c := &m.lookup, &m.config.Config
+	wait := producer.BackOff(&m.kgo.random, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.attempts)
+	s.attempts++
+	if s.attempts > kgoRequestRetries || now.Add(wait).Sub(s.firstAttemptAt) > c.SessionTimeout {
+		cl.onGroupRequestFailed(now, i)
 		return
 	}
-	cl.net.tickets++
-	s.number = cl.net.tickets
-	cl.engine.Schedule(now.Add(wait), evGroupRetry, m.node, s.number)
+	cl.net.lastTicket++
+	s.retryID = cl.net.lastTicket
+	cl.engine.Schedule(now.Add(wait), evGroupRetry, m.node, s.retryID)
 }
 
-// requestFailed is a kgo member's group request that is not tried again: the member gives
-// up what it has, looks for newer metadata and joins anew (consumer_group.go heartbeat,
-// manageFailWait).
-func (cl *clients) requestFailed(now sim.Time, i memberID) {
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+// onGroupRequestFailed handles a franz-go group request that will not be retried: the consumer
+// gives up its partitions, refreshes its metadata and rejoins the group (consumer_group.go
+// heartbeat, manageFailWait).
+func (cl *clients) onGroupRequestFailed(now sim.Time, i memberID) {
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnRequestFailed(now, out)
 	})
-	if s := &cl.cluster.consumers.members[i]; now >= s.metadata.answered.Add(s.config.Config.MetadataMinAge) {
-		cl.wantMetadata(now, i, refreshNow)
+	if s := &cl.cluster.consumers.members[i]; now >= s.metadata.lastResponseAt.Add(s.config.Config.MetadataMinAge) {
+		cl.refreshMetadata(now, i, refreshNow)
 	}
-	cl.seekCoordinator(now, i, -1)
+	cl.startCoordinatorLookup(now, i, -1)
 }
 
-// endSeek lets a member's group loop go on with the coordinator that has been found, or as
-// soon as one is.
-func (cl *clients) endSeek(now sim.Time, i memberID) {
+// endCoordinatorLookup resumes a consumer's group loop, immediately if the coordinator is known and
+// otherwise as soon as it is found.
+func (cl *clients) endCoordinatorLookup(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.seek.number = 0
+	m.lookup.retryID = 0
 	if m.coordinator < 0 {
 		cl.findCoordinator(now, i)
 		return
 	}
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnCoordinator(now, out)
 	})
 }

@@ -5,100 +5,101 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// stopStage is how far a member is with closing in the ordinary way.
+// A stopStage is a stage of a consumer's graceful shutdown.
 type stopStage uint8
 
 const (
-	notStopping stopStage = iota
-	lastPoll              // its application finishes what it has polled
-	leaving               // its client commits and leaves the group
+	notStopping       stopStage = iota
+	finishingLastPoll           // the application finishes its polled records
+	leavingGroup                // the client commits and leaves the group
 )
 
-// stopMember closes a member in the ordinary way: the application finishes what it
-// has in hand, then closes its client, as a loop does that is told to end between
-// two polls.
+// stopMember shuts a consumer down gracefully. The application finishes its polled records and then
+// closes the client, like a poll loop that checks a stop flag between polls.
 func (cl *clients) stopMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.stop != notStopping {
+	if m.down || m.stopStage != notStopping {
 		return
 	}
-	m.stop = lastPoll
-	// Spring's sleep ends when its container stops (ListenerUtils.stoppableSleep).
-	if (!m.processing || m.sleeps() && len(m.backoff.rest) == 0) && m.committing == 0 {
+	m.stopStage = finishingLastPoll
+	// Spring interrupts a backoff sleep when its container stops (ListenerUtils.stoppableSleep).
+	if (!m.processing || m.isSleeping() && len(m.backoff.remainingRecords) == 0) && m.syncCommitID == 0 {
 		cl.closeMember(now, i)
 	}
 }
 
-// closeMember is the client's close: nothing more is fetched or handed out, what
-// was processed is committed, and the group is left (AbstractCoordinator.close,
-// ConsumerCoordinator.close; kgo Client.Close, groupConsumer.leave). The process
-// ends when the coordinator has answered.
+// closeMember closes a consumer's client: it stops fetching and returning records, commits the
+// processed offsets and leaves the group (AbstractCoordinator.close, ConsumerCoordinator.close;
+// franz-go Client.Close, groupConsumer.leave). The process exits when the coordinator has
+// responded.
 func (cl *clients) closeMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.stop = leaving
-	if m.seek.number != 0 { // the LeaveGroup looks for itself
-		cl.endSeek(now, i)
+	m.stopStage = leavingGroup
+	if m.lookup.retryID != 0 { // LeaveGroup does its own coordinator lookup
+		cl.endCoordinatorLookup(now, i)
 	}
 	m.polling, m.processing = false, false
-	for b := range m.sources {
-		m.sources[b].inFlight, m.sources[b].session = false, 0
+	for b := range m.fetchSources {
+		m.fetchSources[b].inFlight, m.fetchSources[b].requestID = false, 0
 	}
 	for k := range m.owned {
 		o := &m.owned[k]
 		o.stopped = true
-		cl.dropChunks(i, o.flat)
-		o.buffered = 0
-		cl.stopConsuming(now, m.group, o.flat)
+		cl.dropBufferedData(i, o.flatPartition)
+		o.bufferedChunks = 0
+		cl.markUnconsumed(now, m.group, o.flatPartition)
 	}
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnClose(now, out)
 	})
 }
 
-// leftGroup ends the process of a member whose client has done what it has to do at
-// its close: it has left, or has nobody to tell.
-func (cl *clients) leftGroup(now sim.Time, i memberID) {
+// exitIfLeftGroup ends the process of a closing consumer once it has left the group or has no
+// coordinator to notify.
+func (cl *clients) exitIfLeftGroup(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.stop != leaving || m.goodbye != 0 {
+	if m.down || m.stopStage != leavingGroup || m.leaveSequence != 0 {
 		return
 	}
-	if s := m.machine.State(); s != groups.MemberLeft && s != groups.MemberFenced {
+	if s := m.stateMachine.State(); s != groups.MemberLeft && s != groups.MemberFenced {
 		return
 	}
-	back := m.returns
-	cl.endMember(now, i)
-	if back {
+	restart := m.restartAfterClose
+	cl.exitMember(now, i)
+	if restart {
 		cl.engine.Schedule(now, evMemberStart, m.node, 0)
 	}
 }
 
-// goodbyeDone notes that a request has been answered, if it is the LeaveGroup.
-func (m *memberState) goodbyeDone(sequence int64) {
-	if m.goodbye == sequence {
-		m.goodbye = 0
+// clearPendingLeave marks the pending LeaveGroup request as answered if it has the given sequence
+// number.
+func (m *memberState) clearPendingLeave(sequence int64) {
+	if m.leaveSequence == sequence {
+		m.leaveSequence = 0
 	}
 }
 
-// restartMember starts the process of a member again, which joins after the group's startup.
+// restartMember restarts a consumer's process. The consumer joins its group after the group's
+// startup time.
 func (cl *clients) restartMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if startup := cl.plan.spec.Groups[m.group].Startup; startup > 0 {
-		cl.engine.Schedule(now.Add(startup), evScaled, m.node, 0)
+	if startup := cl.topology.spec.Groups[m.group].Startup; startup > 0 {
+		cl.engine.Schedule(now.Add(startup), evReconcileMember, m.node, 0)
 		return
 	}
-	cl.bringMemberBack(now, i)
+	cl.startMemberIfWanted(now, i)
 }
 
-// bringMemberBack starts a member again, if it is still wanted; one that is still closing
-// comes back when it is gone.
-func (cl *clients) bringMemberBack(now sim.Time, i memberID) {
+// startMemberIfWanted starts a consumer again, unless the group has been scaled down below it. A
+// consumer that is still closing restarts after it exits.
+func (cl *clients) startMemberIfWanted(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if !cl.cluster.consumers.scaling[m.group].wants(now, m.number) {
+	if !cl.cluster.consumers.scaling[m.group].shouldRun(now, m.number) {
 		return
 	}
 	if m.down {
 		cl.startMember(now, i)
 		return
 	}
-	m.returns = m.stop != notStopping
+	m.restartAfterClose = m.stopStage != notStopping
 }

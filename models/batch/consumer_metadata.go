@@ -11,274 +11,282 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A refresh is how much a member wants new metadata. Java knows one way: the request
-// waits until the last one is retry.backoff.ms old (Metadata.timeToNextUpdate). kgo has
-// three (pkg/kgo/metadata.go).
-type refresh uint8
+// A refreshUrgency is how urgently a consumer needs new metadata. Java has only one level: the
+// request waits until retry.backoff.ms after the previous one (Metadata.timeToNextUpdate). franz-go
+// has three (pkg/kgo/metadata.go).
+type refreshUrgency uint8
 
 const (
-	noRefresh refresh = iota
-	// refreshIfOld is triggerUpdateMetadata(false), of a fetch that failed: while the
-	// last answer is younger than metadata_min_age it is dropped, not put off. Only the
-	// next failure asks again, and back-offs grow to 5 s.
+	noRefresh refreshUrgency = iota
+	// refreshIfOld is franz-go's triggerUpdateMetadata(false), used after a failed fetch. If the
+	// last response is younger than metadata_min_age, the refresh is dropped rather than deferred.
+	// Only the next failure triggers another one, and backoffs grow to 5 s.
 	refreshIfOld
-	// refreshLater is triggerUpdateMetadata(true), of an answer that lacked a leader: it
-	// waits until the last request is that old.
+	// refreshLater is franz-go's triggerUpdateMetadata(true), used after a response without a
+	// leader. The refresh waits until metadata_min_age after the last request.
 	refreshLater
-	// refreshNow is triggerUpdateMetadataNow, of an error that a leader answered.
+	// refreshNow is franz-go's triggerUpdateMetadataNow, used after a leader returns an error.
 	refreshNow
 )
 
-// kgo asks at once, and again 250 ms after each answer that lacks something, 8 times in
-// all (metadata.go updateMetadataLoop); even then 10 ms after the last request at the
-// earliest.
+// For an urgent refresh, franz-go requests metadata at once, and again 250 ms after each incomplete
+// response, up to 8 times in total (metadata.go updateMetadataLoop). Requests are always at least
+// 10 ms apart.
 const (
-	kgoQuickRounds  = 8
-	kgoQuickWait    = 250 * time.Millisecond
-	kgoLeastSpacing = 10 * time.Millisecond
+	kgoQuickRefreshRounds = 8
+	kgoQuickRefreshWait   = 250 * time.Millisecond
+	kgoMinRefreshInterval = 10 * time.Millisecond
 )
 
-// oftenest is how often a member asks at most whose metadata is always too old: each request then stands for all that
-// a Java client sends meanwhile, as next to none of them would bring anything new.
-const oftenest = kgoLeastSpacing
+// minMetadataInterval is the shortest simulated interval between age-triggered metadata requests.
+// If metadata.max.age.ms is shorter, each simulated request represents all that a Java client would
+// send in this interval, since almost none of them would return anything new.
+const minMetadataInterval = kgoMinRefreshInterval
 
-// A metadataState is when a member asked for metadata and will ask again.
+// A metadataState tracks a consumer's past and scheduled metadata requests.
 type metadataState struct {
-	under    bool          // a request is under way
-	round    int64         // ticket of the request to come; 0: none
-	due      sim.Time      // when that is
-	asked    sim.Time      // end of the last request; -1: none
-	answered sim.Time      // last answer; -1: none
-	quick    int           // kgo: rounds since refreshNow began them; 0: it did not
-	next     refresh       // kgo: wanted while a request was under way
-	aging    bool          // there is an evMetadataAge
-	older    time.Duration // than it is the last answer counts for metadata.max.age.ms
+	inFlight       bool           // a metadata request is in flight
+	scheduledID    int64          // ID of the scheduled request, or 0
+	scheduledAt    sim.Time       // time of the scheduled request
+	lastRequestEnd sim.Time       // when the last request completed or failed, or -1
+	lastResponseAt sim.Time       // time of the last response, or -1
+	quickRounds    int            // franz-go: requests made for the current refreshNow, or 0
+	queuedRefresh  refreshUrgency // franz-go: refresh triggered while a request was in flight
+	hasAgeTimer    bool           // a metadata expiry event is scheduled
+	extraAge       time.Duration  // added to the last response's age when checking metadata.max.age.ms
 }
 
-// tooOld is when a member's metadata is metadata.max.age.ms old.
-func (m *memberState) tooOld() sim.Time {
-	return m.metadata.answered.Add(max(m.config.Config.MetadataMaxAge, oftenest) - m.metadata.older)
+// metadataExpiresAt returns the time at which the consumer's metadata reaches metadata.max.age.ms.
+func (m *memberState) metadataExpiresAt() sim.Time {
+	return m.metadata.lastResponseAt.Add(max(m.config.Config.MetadataMaxAge, minMetadataInterval) - m.metadata.extraAge)
 }
 
-// countRequests charges a broker that has answered for the requests for which that one stands.
-func (cl *clients) countRequests(now sim.Time, m *memberState, answer *message) {
+// chargeSkippedMetadataRequests charges the responding broker for the additional metadata requests
+// that one simulated request represents (see minMetadataInterval).
+func (cl *clients) chargeSkippedMetadataRequests(now sim.Time, m *memberState, response *message) {
 	c, s := &m.config.Config, &m.metadata
-	if c.MetadataMaxAge >= oftenest || s.asked < 0 {
+	if c.MetadataMaxAge >= minMetadataInterval || s.lastRequestEnd < 0 {
 		return
 	}
-	took, pause := now.Sub(s.due), min(s.due.Sub(s.asked), oftenest)
+	took, pause := now.Sub(s.scheduledAt), min(s.scheduledAt.Sub(s.lastRequestEnd), minMetadataInterval)
 	if more := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1; more > 0 {
-		cl.net.repeat(now, int(answer.from), more, metadataRequest, float64(answer.bytes))
+		cl.net.addRepeatedRequestLoad(now, int(response.from), more, metadataRequestBytes, float64(response.bytes))
 	}
 }
 
-// ageMetadata waits for the end of metadata.max.age.ms. One event a member does.
-func (cl *clients) ageMetadata(now sim.Time, i memberID) {
+// scheduleMetadataExpiry schedules an event for the time at which a consumer's metadata reaches
+// metadata.max.age.ms. Each consumer has at most one such event.
+func (cl *clients) scheduleMetadataExpiry(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
-	if due := m.tooOld(); !s.aging && due < cl.loadEnd.Add(cl.plan.spec.Drain) {
-		s.aging = true
-		cl.engine.Schedule(max(now, due), evMetadataAge, m.node, int64(cl.net.processes[m.node].inc))
+	if due := m.metadataExpiresAt(); !s.hasAgeTimer && due < cl.loadEnd.Add(cl.topology.spec.Drain) {
+		s.hasAgeTimer = true
+		cl.engine.Schedule(max(now, due), evMetadataAge, m.node, int64(cl.net.processes[m.node].incarnation))
 	}
 }
 
-// onMetadataAge looks whether the last answer is as old as that, and asks for another.
+// onMetadataAge refreshes a consumer's metadata if it has reached metadata.max.age.ms, and
+// otherwise reschedules the check.
 func (cl *clients) onMetadataAge(now sim.Time, i memberID, inc int64) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
-	if m.down || int64(cl.net.processes[m.node].inc) != inc {
+	if m.down || int64(cl.net.processes[m.node].incarnation) != inc {
 		return
 	}
-	s.aging = false
-	if now < m.tooOld() {
-		cl.ageMetadata(now, i)
+	s.hasAgeTimer = false
+	if now < m.metadataExpiresAt() {
+		cl.scheduleMetadataExpiry(now, i)
 		return
 	}
-	s.older = 0
-	cl.wantMetadata(now, i, refreshLater)
+	s.extraAge = 0
+	cl.refreshMetadata(now, i, refreshLater)
 }
 
-// wantMetadata makes a member refresh its metadata, when its client allows.
-func (cl *clients) wantMetadata(now sim.Time, i memberID, how refresh) {
+// refreshMetadata schedules a consumer's metadata refresh for the earliest time that its client
+// library allows.
+func (cl *clients) refreshMetadata(now sim.Time, i memberID, urgency refreshUrgency) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
 	if m.down {
 		return
 	}
 	if m.config.Client == scenario.Java {
-		if s.round == 0 && !s.under {
-			cl.planMetadata(i, s.allowed(now, m.config.Config.RetryBackoff))
+		if s.scheduledID == 0 && !s.inFlight {
+			cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, m.config.Config.RetryBackoff))
 		}
 		return
 	}
 	age := m.config.Config.MetadataMinAge
 	switch {
-	case how == refreshIfOld && s.answered >= 0 && now < s.answered.Add(age):
-	case s.under:
-		s.next = max(s.next, how)
-	case how == refreshNow && s.round == 0:
-		s.quick = 1
-		cl.planMetadata(i, s.allowed(now, kgoLeastSpacing))
-	case how == refreshNow && s.quick == 0: // it waits for the least age no longer
-		if at := s.allowed(now, kgoLeastSpacing); at < s.due {
-			cl.planMetadata(i, at)
+	case urgency == refreshIfOld && s.lastResponseAt >= 0 && now < s.lastResponseAt.Add(age):
+	case s.inFlight:
+		s.queuedRefresh = max(s.queuedRefresh, urgency)
+	case urgency == refreshNow && s.scheduledID == 0:
+		s.quickRounds = 1
+		cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, kgoMinRefreshInterval))
+	case urgency == refreshNow && s.quickRounds == 0: // skip the rest of the wait for metadata_min_age
+		if at := s.earliestRequestAt(now, kgoMinRefreshInterval); at < s.scheduledAt {
+			cl.scheduleMetadataRequest(i, at)
 		}
-	case s.round == 0:
-		s.quick = 0
-		cl.planMetadata(i, s.allowed(now, age))
+	case s.scheduledID == 0:
+		s.quickRounds = 0
+		cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, age))
 	}
 }
 
-// allowed is the earliest time of a request that comes so long after the last one.
-func (s *metadataState) allowed(now sim.Time, after time.Duration) sim.Time {
-	if s.asked < 0 {
+// earliestRequestAt returns the earliest time, not before now, that is at least interval after the
+// last request.
+func (s *metadataState) earliestRequestAt(now sim.Time, interval time.Duration) sim.Time {
+	if s.lastRequestEnd < 0 {
 		return now
 	}
-	return max(now, s.asked.Add(after))
+	return max(now, s.lastRequestEnd.Add(interval))
 }
 
-// planMetadata sets the time of a member's next metadata request.
-func (cl *clients) planMetadata(i memberID, at sim.Time) {
+// scheduleMetadataRequest sets the time of a consumer's next metadata request.
+func (cl *clients) scheduleMetadataRequest(i memberID, at sim.Time) {
 	m := &cl.cluster.consumers.members[i]
-	cl.net.tickets++
-	m.metadata.round, m.metadata.due = cl.net.tickets, at
-	cl.engine.Schedule(at, evMemberMetadata, m.node, cl.net.tickets)
+	cl.net.lastTicket++
+	m.metadata.scheduledID, m.metadata.scheduledAt = cl.net.lastTicket, at
+	cl.engine.Schedule(at, evMemberMetadata, m.node, cl.net.lastTicket)
 }
 
-// onMemberMetadata sends the request.
+// onMemberMetadata sends a consumer's scheduled metadata request.
 func (cl *clients) onMemberMetadata(now sim.Time, i memberID, round int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.metadata.round != round {
+	if m.down || m.metadata.scheduledID != round {
 		return
 	}
-	m.metadata.round, m.metadata.under = 0, true
+	m.metadata.scheduledID, m.metadata.inFlight = 0, true
 	cl.requestMetadata(now, m.node, kafka.NoBroker)
 }
 
-// memberMetadata takes an answer over.
-func (cl *clients) memberMetadata(now sim.Time, node nodeID, msg *message) {
+// applyMemberMetadata updates a consumer from a metadata response.
+func (cl *clients) applyMemberMetadata(now sim.Time, node nodeID, msg *message) {
 	i := cl.memberOf(node)
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
-	s.under = false
-	if !m.franzGo() {
-		cl.learnNodes(m, msg.from)
-		cl.countRequests(now, m, msg)
+	s.inFlight = false
+	if !m.isFranzGo() {
+		cl.updateJavaBrokers(m, msg.from)
+		cl.chargeSkippedMetadataRequests(now, m, msg)
 	}
-	s.asked, s.answered = now, now
-	var lacking, moved bool
-	if m.franzGo() {
-		cl.closeSources(m, msg.from)
-		lacking, moved = learnKgo(m, cl.flatViews(m.group, msg.views))
+	s.lastRequestEnd, s.lastResponseAt = now, now
+	var incomplete, moved bool
+	if m.isFranzGo() {
+		cl.closeUnlistedFetchConns(m, msg.from)
+		incomplete, moved = updateKgoLeaders(m, cl.partitionMetadata(m.group, msg.topicMetadata))
 	} else {
-		lacking = learnJava(m, cl.flatViews(m.group, msg.views))
+		incomplete = updateJavaLeaders(m, cl.partitionMetadata(m.group, msg.topicMetadata))
 	}
-	cl.nextRound(now, i, lacking)
+	cl.scheduleNextRefresh(now, i, incomplete)
 	if moved {
 		cl.restartSession(now, i)
 	}
-	cl.sendValidations(now, i) // that wait for this answer, or for a new leader
-	cl.ageMetadata(now, i)
-	cl.noticePartitions(now, i, msg.views)
-	cl.tryConsume(now, i)
+	cl.sendValidations(now, i) // validations may be waiting for this response or for a new leader
+	cl.scheduleMetadataExpiry(now, i)
+	cl.updatePartitionCounts(now, i, msg.topicMetadata)
+	cl.maybeFetch(now, i)
 }
 
-// flatViews yields what a metadata answer to a member of a group says, by flat partition:
-// the flat list follows the group's topics (plan.subscribe), and so does the answer.
-func (cl *clients) flatViews(group int, views [][]producer.PartitionView) iter.Seq2[int32, *producer.PartitionView] {
-	return func(yield func(int32, *producer.PartitionView) bool) {
+// partitionMetadata iterates over the partitions of a metadata response, keyed by their index in
+// the group's flat partition list. Both the list and the response are in the order of the group's
+// topics.
+func (cl *clients) partitionMetadata(group int, views [][]producer.PartitionMetadata) iter.Seq2[int32, *producer.PartitionMetadata] {
+	return func(yield func(int32, *producer.PartitionMetadata) bool) {
 		first := int32(0)
-		for i, t := range cl.plan.spec.Groups[group].Topics {
+		for i, t := range cl.topology.spec.Groups[group].Topics {
 			for k := range views[i] {
 				if !yield(first+int32(k), &views[i][k]) {
 					return
 				}
 			}
-			first += int32(cl.plan.topics[t].count)
+			first += int32(cl.topology.topics[t].partitionCount)
 		}
 	}
 }
 
-// learnJava is Metadata.update; it reports whether a partition that the member owns has
-// no leader, or one that is older than what an error has told.
-func learnJava(m *memberState, views iter.Seq2[int32, *producer.PartitionView]) (lacking bool) {
+// updateJavaLeaders updates a Java consumer's leaders as Metadata.update does. It reports whether
+// the response is incomplete: an owned partition has no leader, or a leader epoch is older than one
+// learned from an error response.
+func updateJavaLeaders(m *memberState, views iter.Seq2[int32, *producer.PartitionMetadata]) (incomplete bool) {
 	for f, p := range views {
-		if p.Epoch < m.epoch[f] {
-			lacking = true
+		if p.Epoch < m.leaderEpochs[f] {
+			incomplete = true
 			continue
 		}
-		m.epoch[f] = p.Epoch
-		m.leader[f] = -1
+		m.leaderEpochs[f] = p.Epoch
+		m.leaders[f] = -1
 		if p.Leader > 0 {
-			m.leader[f] = nodeID(p.Leader) - 1
-		} else if m.slot[f] >= 0 {
-			lacking = true
+			m.leaders[f] = nodeID(p.Leader) - 1
+		} else if m.ownedIndex[f] >= 0 {
+			incomplete = true
 		}
 	}
-	return lacking
+	return incomplete
 }
 
-// learnKgo is mergeTopicPartitions: a partition without a leader keeps its old one. It
-// reports whether there is such a partition in a topic of the member, its own or not,
-// and whether any leader has changed.
-func learnKgo(m *memberState, views iter.Seq2[int32, *producer.PartitionView]) (lacking, moved bool) {
+// updateKgoLeaders updates a franz-go consumer's leaders as mergeTopicPartitions does: a partition
+// without a leader keeps its old one. It reports whether any subscribed partition, owned or not,
+// has no current leader, and whether any leader changed.
+func updateKgoLeaders(m *memberState, views iter.Seq2[int32, *producer.PartitionMetadata]) (incomplete, moved bool) {
 	for f, p := range views {
-		if p.Leader <= 0 || p.Epoch < m.epoch[f] {
-			lacking = true
+		if p.Leader <= 0 || p.Epoch < m.leaderEpochs[f] {
+			incomplete = true
 			continue
 		}
 		moved = m.moveCursor(f, nodeID(p.Leader)-1, p.Epoch) || moved
 	}
-	return lacking, moved
+	return incomplete, moved
 }
 
-// nextRound goes on after an answer, which lacked something or did not: with what was
-// asked for meanwhile, or with another look.
-func (cl *clients) nextRound(now sim.Time, i memberID, lacking bool) {
+// scheduleNextRefresh schedules another metadata request if the last response was incomplete, or if
+// a refresh was triggered while the request was in flight.
+func (cl *clients) scheduleNextRefresh(now sim.Time, i memberID, incomplete bool) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
-	next := s.next
-	s.next = noRefresh
-	if lacking && s.quick > 0 && s.quick < kgoQuickRounds {
-		s.quick++
-		cl.planMetadata(i, now.Add(min(kgoQuickWait, m.config.Config.MetadataMinAge)))
+	next := s.queuedRefresh
+	s.queuedRefresh = noRefresh
+	if incomplete && s.quickRounds > 0 && s.quickRounds < kgoQuickRefreshRounds {
+		s.quickRounds++
+		cl.scheduleMetadataRequest(i, now.Add(min(kgoQuickRefreshWait, m.config.Config.MetadataMinAge)))
 		return
 	}
-	if lacking {
+	if incomplete {
 		next = max(next, refreshLater)
 	}
 	if next != noRefresh {
-		cl.wantMetadata(now, i, max(next, refreshLater))
+		cl.refreshMetadata(now, i, max(next, refreshLater))
 	}
 }
 
-// memberMetadataFailed lets a member ask again, when its client allows.
-func (cl *clients) memberMetadataFailed(now sim.Time, node nodeID) {
+// onMemberMetadataFailed schedules a new metadata request after a consumer's request has failed.
+func (cl *clients) onMemberMetadataFailed(now sim.Time, node nodeID) {
 	i := cl.memberOf(node)
 	s := &cl.cluster.consumers.members[i].metadata
-	s.under = false
-	s.asked = now
-	s.quick = 0
-	cl.nextRound(now, i, true)
+	s.inFlight = false
+	s.lastRequestEnd = now
+	s.quickRounds = 0
+	cl.scheduleNextRefresh(now, i, true)
 }
 
-// noticePartitions tells a member's machine when metadata names more partitions than
-// before.
-func (cl *clients) noticePartitions(now sim.Time, i memberID, views [][]producer.PartitionView) {
+// updatePartitionCounts notifies a consumer's group state machine when a metadata response changes
+// the number of partitions.
+func (cl *clients) updatePartitionCounts(now sim.Time, i memberID, views [][]producer.PartitionMetadata) {
 	m := &cl.cluster.consumers.members[i]
 	count := 0
 	for _, view := range views {
 		count += len(view)
 	}
-	if count == m.known {
+	if count == m.knownPartitions {
 		return
 	}
-	m.known = count
+	m.knownPartitions = count
 	known := make([]groups.TopicPartitions, len(views))
 	for k := range views {
 		known[k] = groups.TopicPartitions(len(views[k]))
 	}
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-		return machine.OnTopics(now, known, out)
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+		return machine.OnTopicMetadata(now, known, out)
 	})
 }

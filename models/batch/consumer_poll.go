@@ -9,354 +9,354 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// onConsumeReply is a member taking fetched data.
-func (cl *clients) onConsumeReply(now sim.Time, id msgID) {
+// onConsumerFetchReply handles a fetch response at a consumer.
+func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 	msg := &cl.net.messages[id]
 	i := cl.memberOf(msg.to)
 	b := msg.from
 	m := &cl.cluster.consumers.members[i]
-	s := &m.sources[b]
-	if m.down || msg.number != s.session || !s.inFlight {
-		cl.net.free(id)
+	s := &m.fetchSources[b]
+	if m.down || msg.requestNumber != s.requestID || !s.inFlight {
+		cl.net.freeMessage(id)
 		return
 	}
 	s.inFlight = false
-	s.peer.used = now
-	m.java.answered(b)
-	if msg.throttle > 0 {
-		s.retryAt = now.Add(msg.throttle)
-		cl.engine.Schedule(s.retryAt, evSourceRetry, m.node, int64(b))
+	s.conn.lastUsedAt = now
+	m.java.onResponse(b)
+	if msg.throttleTime > 0 {
+		s.retryAt = now.Add(msg.throttleTime)
+		cl.engine.Schedule(s.retryAt, evConsumerFetchRetry, m.node, int64(b))
 	}
-	msg.open = 1 // ours, while we look
-	var heard fetched
+	msg.pendingParts = 1 // hold a reference while the response is being read
+	var summary fetchSummary
 	for k := range msg.parts {
 		p := &msg.parts[k]
-		at := m.slot[p.flat]
-		if at < 0 || m.owned[at].life != p.pid {
+		at := m.ownedIndex[p.groupPartition]
+		if at < 0 || m.owned[at].assignmentID != p.pid {
 			continue
 		}
 		o := &m.owned[at]
-		if o.asked != b {
-			continue // it moved, and another broker was asked
+		if o.fetchingFrom != b {
+			continue // leadership moved, and the fetch went to another broker
 		}
-		o.asked = -1
-		heard.asked++
-		cl.takeFetched(now, id, int32(k), o, &heard)
+		o.fetchingFrom = -1
+		summary.partitionCount++
+		cl.handleFetchedPartition(now, id, int32(k), o, &summary)
 	}
-	cl.freeChunk(chunk{message: id})
-	if heard.refresh {
-		cl.wantMetadata(now, i, refreshNow)
+	cl.freeChunk(fetchedChunk{message: id})
+	if summary.needsMetadata {
+		cl.refreshMetadata(now, i, refreshNow)
 	}
-	// An error is the partition's own affair: its broker is asked again at once, also for
-	// it, until metadata says otherwise (FetchCollector.handleInitializeErrors). Only
-	// where every partition of an answer has failed does kgo pause (source.go fetch,
-	// allErrsStripped).
-	if m.franzGo() && heard.failed > 0 && heard.failed == heard.asked {
-		cl.backOffSource(now, i, b)
+	// An error affects only its own partition. The consumer fetches from the broker again at once,
+	// including that partition, until metadata shows another leader
+	// (FetchCollector.handleInitializeErrors). franz-go backs off only if every partition in the
+	// response failed (source.go fetch, allErrsStripped).
+	if m.isFranzGo() && summary.errorCount > 0 && summary.errorCount == summary.partitionCount {
+		cl.backOffFetches(now, i, b)
 	} else {
-		m.sources[b].failures = 0
+		m.fetchSources[b].failures = 0
 	}
-	if heard.data && m.polling {
-		cl.pollNow(now, i)
+	if summary.hasData && m.polling {
+		cl.completePoll(now, i)
 		return
 	}
-	cl.tryConsume(now, i)
+	cl.maybeFetch(now, i)
 }
 
-// A fetched is what a member hears in one answer to a fetch.
-type fetched struct {
-	asked, failed int  // partitions that it was asked for, and those of them that failed
-	data          bool // there is something to hand out
-	refresh       bool // newer metadata is needed
+// A fetchSummary summarizes one fetch response over all of its partitions.
+type fetchSummary struct {
+	partitionCount, errorCount int  // partitions in the response, and how many of them failed
+	hasData                    bool // the response contains records
+	needsMetadata              bool // an error calls for a metadata refresh
 }
 
-// takeFetched takes what an answer has of one partition that the member owns.
-func (cl *clients) takeFetched(now sim.Time, id msgID, k int32, o *ownedPartition, heard *fetched) {
+// handleFetchedPartition handles the result for one owned partition in a fetch response.
+func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ownedPartition, summary *fetchSummary) {
 	i := cl.memberOf(cl.net.messages[id].to)
 	m := &cl.cluster.consumers.members[i]
 	p := &cl.net.messages[id].parts[k]
-	if p.code == fetchOK {
-		cl.meter.heard(m.group, o.flat, now, cl.cluster.observed.warmupEnds)
+	if p.errorCode == fetchOK {
+		cl.partitionMeter.onFetchResponse(m.group, o.flatPartition, now, cl.cluster.metrics.warmupEnd)
 	}
 	switch {
-	case p.code == fetchOK && p.to == 1 && p.high == p.low:
-		cl.resolved(now, i, o, p)
-	case p.code == fetchOK:
-		if p.high > p.low {
-			cl.buffer(now, i, o, id, k)
-			heard.data = true
+	case p.errorCode == fetchOK && p.to == 1 && p.endEntry == p.firstEntry:
+		cl.onPositionResolved(now, i, o, p)
+	case p.errorCode == fetchOK:
+		if p.endEntry > p.firstEntry {
+			cl.bufferFetchedData(now, i, o, id, k)
+			summary.hasData = true
 		}
-	case p.code == fetchDiverging:
-		cl.truncatedPosition(now, i, o, p)
-	case p.code == fetchOutOfRange:
-		cl.overtaken(now, i, o, p)
-	case p.from < 0: // a position that nobody has found yet
-		cl.positionLater(now, i, o)
-		heard.refresh = true
+	case p.errorCode == fetchDiverging:
+		cl.onLogTruncated(now, i, o, p)
+	case p.errorCode == fetchOutOfRange:
+		cl.onOffsetOutOfRange(now, i, o, p)
+	case p.from < 0: // the position has not been resolved to an offset yet
+		cl.retryPositionLookup(now, i, o)
+		summary.needsMetadata = true
 	default:
-		m.refused(o, p, heard)
+		m.handleFetchError(o, p, summary)
 	}
 }
 
-// buffer queues one partition's data of a reply.
-func (cl *clients) buffer(now sim.Time, i memberID, o *ownedPartition, id msgID, k int32) {
+// bufferFetchedData adds one partition's records from a fetch response to the consumer's fetch
+// buffer.
+func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition, id msgID, k int32) {
 	m := &cl.cluster.consumers.members[i]
 	msg := &cl.net.messages[id]
 	p := &msg.parts[k]
-	cl.tellFetch(now, i, msg.from, p)
-	msg.open++
-	m.buffered = append(m.buffered, chunk{message: id, part: k, entry: p.low, record: -1, flat: o.flat, life: o.life})
-	o.buffered++
-	o.position = p.position
-	o.lastEpoch = msg.entries[p.high-1].epoch
-	o.fetch = p.to
+	cl.recordFetch(now, i, msg.from, p)
+	msg.pendingParts++
+	m.fetchBuffer = append(m.fetchBuffer, fetchedChunk{message: id, partIndex: k, entryIndex: p.firstEntry, nextRecord: -1, flatPartition: o.flatPartition, assignmentID: o.assignmentID})
+	o.bufferedChunks++
+	o.positionHint = p.position
+	o.fetchedEpoch = msg.entries[p.endEntry-1].leaderEpoch
+	o.fetchOffset = p.to
 	g := &cl.cluster.consumers.groups[m.group]
-	if since := g.stoppedAt[o.flat]; since != sim.Never {
-		cl.cluster.noteRebalancePause(m.group, o.flat, since, now)
-		g.stoppedAt[o.flat] = sim.Never
+	if since := g.stoppedAt[o.flatPartition]; since != sim.Never {
+		cl.cluster.trackRebalancePause(m.group, o.flatPartition, since, now)
+		g.stoppedAt[o.flatPartition] = sim.Never
 	}
 }
 
-// refused is a broker that does not serve a partition to the member. kgo has a position
-// that is fenced validated, with newer metadata, before it is fetched from again
-// (source.go handleReqResp); the leader that the answer names it takes over with
-// NOT_LEADER_OR_FOLLOWER only, which no reader hears. Java takes it over
-// (Metadata.updatePartitionLeadership).
-func (m *memberState) refused(o *ownedPartition, p *part, heard *fetched) {
+// handleFetchError handles a partition error in a fetch response. After FENCED_LEADER_EPOCH,
+// franz-go refreshes its metadata and validates the position before it fetches again (source.go
+// handleReqResp). It adopts the leader hint only with NOT_LEADER_OR_FOLLOWER, which consumers never
+// receive in this model. Java always adopts the hint (Metadata.updatePartitionLeadership).
+func (m *memberState) handleFetchError(o *ownedPartition, p *partitionData, summary *fetchSummary) {
 	switch {
-	case !m.franzGo():
-		if p.leader > 0 && p.epoch > m.epoch[p.flat] {
-			m.leader[p.flat], m.epoch[p.flat] = nodeID(p.leader)-1, p.epoch
+	case !m.isFranzGo():
+		if p.leader > 0 && p.leaderEpoch > m.leaderEpochs[p.groupPartition] {
+			m.leaders[p.groupPartition], m.leaderEpochs[p.groupPartition] = nodeID(p.leader)-1, p.leaderEpoch
 		}
-		heard.refresh = heard.refresh || p.code != fetchUnknownEpoch
+		summary.needsMetadata = summary.needsMetadata || p.errorCode != fetchUnknownEpoch
 		return
-	case p.code == fetchFencedEpoch:
-		o.mustValidate()
+	case p.errorCode == fetchFencedEpoch:
+		o.requireValidation()
 	default:
-		heard.failed++
+		summary.errorCount++
 	}
-	heard.refresh = true
+	summary.needsMetadata = true
 }
 
-// enterPoll is the application calling poll.
+// enterPoll simulates the application calling poll.
 func (cl *clients) enterPoll(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if m.down {
 		return
 	}
-	if m.stop != notStopping {
+	if m.stopStage != notStopping {
 		cl.closeMember(now, i)
 		return
 	}
-	if m.backsOff(now) {
+	if m.needsBackoff(now) {
 		m.sleep(&cl.engine)
 		return
 	}
 	m.processing = false
 	m.polling = true
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnPoll(now, out)
 	})
 	if m = &cl.cluster.consumers.members[i]; m.processing { // a revocation with nothing to commit has already resumed polling
 		return
 	}
-	cl.autoCommit(now, i)
-	if m.head < len(m.buffered) {
-		cl.pollNow(now, i)
+	cl.maybeAutoCommit(now, i)
+	if m.bufferHead < len(m.fetchBuffer) {
+		cl.completePoll(now, i)
 		return
 	}
-	cl.tryConsume(now, i)
+	cl.maybeFetch(now, i)
 }
 
-// autoCommit is the client's automatic commit of processed positions: Java's at a
-// poll when the interval is over (ConsumerCoordinator.maybeAutoCommitOffsetsAsync),
-// an empty one included, kgo's by its own timer (evCommitDue). A poll without a coordinator
-// does not get that far (ConsumerCoordinator.poll), so that the commit stays due.
-func (cl *clients) autoCommit(now sim.Time, i memberID) {
+// maybeAutoCommit sends a Java consumer's automatic commit during a poll, even an empty one, if the
+// commit interval has elapsed (ConsumerCoordinator.maybeAutoCommitOffsetsAsync). Without a
+// coordinator, poll returns before that step (ConsumerCoordinator.poll), so the commit stays due.
+// franz-go uses a timer instead (see onAutoCommitDue).
+func (cl *clients) maybeAutoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.config.Commit != scenario.CommitAfterProcessing || m.config.Client != scenario.Java || now < m.commitDue() || m.coordinator < 0 {
+	if m.config.Commit != scenario.CommitAfterProcessing || m.config.Client != scenario.Java || now < m.autoCommitDueAt() || m.coordinator < 0 {
 		return
 	}
-	m.commitAt = now.Add(m.config.Config.AutoCommitInterval)
-	unanswered := m.auto.ticket
-	m.auto.ticket = cmp.Or(cl.commitPositions(now, i, false), unanswered)
+	m.nextAutoCommitAt = now.Add(m.config.Config.AutoCommitInterval)
+	unanswered := m.autoCommit.requestID
+	m.autoCommit.requestID = cmp.Or(cl.commitPositions(now, i, false), unanswered)
 }
 
-// commitDue is when a Java member's interval is over. Each rebalance begins it anew
-// (ConsumerCoordinator.onJoinComplete), so that the members of a group commit together.
-func (m *memberState) commitDue() sim.Time {
-	if joined := m.machine.Joined(); joined > sim.Time(prologue) {
-		return max(m.commitAt, joined.Add(m.config.Config.AutoCommitInterval))
+// autoCommitDueAt returns the end of a Java consumer's commit interval. Each rebalance restarts the
+// interval (ConsumerCoordinator.onJoinComplete), so the members of a group commit at the same time.
+func (m *memberState) autoCommitDueAt() sim.Time {
+	if joined := m.stateMachine.JoinedAt(); joined > sim.Time(prologueDuration) {
+		return max(m.nextAutoCommitAt, joined.Add(m.config.Config.AutoCommitInterval))
 	}
-	return m.commitAt
+	return m.nextAutoCommitAt
 }
 
-// pollNow hands the application what is buffered, at most max.poll.records, and
-// lets it work.
-func (cl *clients) pollNow(now sim.Time, i memberID) {
+// completePoll returns up to max.poll.records buffered records to the application and starts
+// processing them.
+func (cl *clients) completePoll(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if cl.full(m) {
+	if cl.isBlockedByProducer(m) {
 		return
 	}
-	m.polled = m.polled[:0]
+	m.polledRecords = m.polledRecords[:0]
 	limit := m.config.Config.MaxPollRecords
-	for m.head < len(m.buffered) && int64(len(m.polled)) < limit {
-		c := &m.buffered[m.head]
-		at := m.slot[c.flat]
-		if at < 0 || m.owned[at].life != c.life || m.owned[at].stopped {
+	for m.bufferHead < len(m.fetchBuffer) && int64(len(m.polledRecords)) < limit {
+		c := &m.fetchBuffer[m.bufferHead]
+		at := m.ownedIndex[c.flatPartition]
+		if at < 0 || m.owned[at].assignmentID != c.assignmentID || m.owned[at].stopped {
 			cl.freeChunk(*c)
-			m.head++
+			m.bufferHead++
 			continue
 		}
-		if cl.take(m, c, &m.owned[at], limit) {
-			m.owned[at].buffered--
+		if cl.takeRecords(m, c, &m.owned[at], limit) {
+			m.owned[at].bufferedChunks--
 			cl.freeChunk(*c)
-			m.head++
+			m.bufferHead++
 		}
 	}
-	if m.head == len(m.buffered) {
-		m.buffered, m.head = m.buffered[:0], 0
-	} else if m.head > 64 && m.head > len(m.buffered)/2 {
-		n := copy(m.buffered, m.buffered[m.head:])
-		m.buffered, m.head = m.buffered[:n], 0
+	if m.bufferHead == len(m.fetchBuffer) {
+		m.fetchBuffer, m.bufferHead = m.fetchBuffer[:0], 0
+	} else if m.bufferHead > 64 && m.bufferHead > len(m.fetchBuffer)/2 {
+		n := copy(m.fetchBuffer, m.fetchBuffer[m.bufferHead:])
+		m.fetchBuffer, m.bufferHead = m.fetchBuffer[:n], 0
 	}
-	if len(m.polled) == 0 {
-		cl.tryConsume(now, i)
+	if len(m.polledRecords) == 0 {
+		cl.maybeFetch(now, i)
 		return
 	}
-	cl.tellPoll(now, i)
+	cl.recordPoll(now, i)
 	m.polling, m.processing = false, true
-	first := m.config.Delivery == scenario.AtMostOnce
-	if m.workFrom = sim.Never; !first {
-		cl.beginWork(now, i)
+	commitFirst := m.config.Delivery == scenario.AtMostOnce
+	if m.processingStart = sim.Never; !commitFirst {
+		cl.startProcessing(now, i)
 	}
-	cl.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+	cl.stepMember(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnProcessing(now, out)
 	})
-	if m = &cl.cluster.consumers.members[i]; first {
-		cl.commitFirst(now, i)
+	if m = &cl.cluster.consumers.members[i]; commitFirst {
+		cl.commitBeforeProcessing(now, i)
 	} else if m.config.Commit == scenario.CommitBeforeProcessing {
 		cl.commitPositions(now, i, false)
 	}
-	cl.cluster.consumers.members[i].handing = true
-	cl.tryConsume(now, i)
-	cl.cluster.consumers.members[i].handing = false
+	cl.cluster.consumers.members[i].isReturningRecords = true
+	cl.maybeFetch(now, i)
+	cl.cluster.consumers.members[i].isReturningRecords = false
 }
 
-// take moves records of a chunk into the application's hands and reports whether
-// the chunk is used up. Records before the position (a fetch answers whole
-// batches) are skipped, as clients do.
-func (cl *clients) take(m *memberState, c *chunk, o *ownedPartition, limit int64) bool {
+// takeRecords moves records from a chunk into the current poll and reports whether the chunk is
+// exhausted. A fetch returns whole batches, so records before the position are skipped, as in real
+// clients.
+func (cl *clients) takeRecords(m *memberState, c *fetchedChunk, o *ownedPartition, limit int64) bool {
 	msg := &cl.net.messages[c.message]
-	p := &msg.parts[c.part]
-	for c.entry < p.high {
-		e := &msg.entries[c.entry]
+	p := &msg.parts[c.partIndex]
+	for c.entryIndex < p.endEntry {
+		e := &msg.entries[c.entryIndex]
 		batch := &cl.cluster.batches[e.batch]
 		if batch.aborted && m.config.Config.ReadCommitted {
-			cl.servers.passAborted(m, o, e.base+kafka.Offset(batch.count))
-			c.entry++
+			cl.servers.skipAbortedRecords(m, o, e.baseOffset+kafka.Offset(batch.recordCount))
+			c.entryIndex++
 			continue
 		}
-		if c.record < 0 {
-			c.record, c.index = batch.first, 0
+		if c.nextRecord < 0 {
+			c.nextRecord, c.indexInBatch = batch.firstRecord, 0
 		}
-		for c.index < batch.count && c.record >= 0 {
-			offset := e.base + kafka.Offset(c.index)
-			if offset >= o.taken {
-				if int64(len(m.polled)) >= limit {
+		for c.indexInBatch < batch.recordCount && c.nextRecord >= 0 {
+			offset := e.baseOffset + kafka.Offset(c.indexInBatch)
+			if offset >= o.polledOffset {
+				if int64(len(m.polledRecords)) >= limit {
 					return false
 				}
-				m.polled = append(m.polled, polledRecord{record: c.record, flat: c.flat, offset: offset, batch: e.batch, life: o.life})
-				o.taken, o.takenEpoch, o.last = offset+1, e.epoch, c.record
+				m.polledRecords = append(m.polledRecords, polledRecord{record: c.nextRecord, flatPartition: c.flatPartition, offset: offset, batch: e.batch, assignmentID: o.assignmentID})
+				o.polledOffset, o.polledEpoch, o.lastPolledRecord = offset+1, e.leaderEpoch, c.nextRecord
 			}
-			c.record = cl.cluster.records[c.record].next
-			c.index++
+			c.nextRecord = cl.cluster.records[c.nextRecord].next
+			c.indexInBatch++
 		}
-		o.taken = max(o.taken, e.base+kafka.Offset(batch.count))
-		c.entry++
-		c.record = -1
+		o.polledOffset = max(o.polledOffset, e.baseOffset+kafka.Offset(batch.recordCount))
+		c.entryIndex++
+		c.nextRecord = -1
 	}
 	return true
 }
 
-// onPollDone is the end of the work on a poll.
+// onPollDone handles the end of a poll's processing, or of a backoff sleep.
 func (cl *clients) onPollDone(now sim.Time, i memberID, polls int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.polls != polls || !m.processing {
+	if m.down || m.pollGeneration != polls || !m.processing {
 		return
 	}
-	if m.sleeps() {
+	if m.isSleeping() {
 		if m.wake() {
-			cl.tellPoll(now, i)
-			cl.beginWork(now, i)
+			cl.recordPoll(now, i)
+			cl.startProcessing(now, i)
 			return
 		}
 	} else {
-		cl.forward(now, i)
-		if m.config.Processing.Failing.Sleeps() {
-			cl.planBackoff(now, i)
+		cl.forwardPolled(now, i)
+		if m.config.Processing.Failing.BackoffBlocksConsumer() {
+			cl.setRetryBackoff(now, i)
 		}
-		cl.deliver(now, i)
+		cl.settlePolledRecords(now, i)
 	}
-	if len(m.backoff.rest) > 0 && !m.failed {
+	if len(m.backoff.remainingRecords) > 0 && !m.hasFailed {
 		m.sleep(&cl.engine)
 		return
 	}
-	if m.failed {
-		cl.goBack(m)
+	if m.hasFailed {
+		cl.rewindToUnacked(m)
 	} else if m.config.Processing.Failing != nil {
-		cl.seekBack(now, i)
+		cl.seekToBlockedRecords(now, i)
 	}
-	if m.exactlyOnce() {
-		if m.due {
-			cl.commitWork(now, i)
+	if m.isExactlyOnce() {
+		if m.isCommitDue {
+			cl.commitConsumerTxn(now, i)
 			return
 		}
 	} else if m.config.Commit == scenario.CommitAfterEachPoll {
 		if ticket := cl.commitPositions(now, i, true); ticket != 0 {
-			m.committing = ticket
+			m.syncCommitID = ticket
 			return
 		}
 	}
 	cl.enterPoll(now, i)
 }
 
-// deliver accounts for the records of a poll that are processed by now, and moves
-// the positions behind them; before the poll is done they stop at the first record
-// of each partition that is not.
-func (cl *clients) deliver(now sim.Time, i memberID) {
+// settlePolledRecords counts the polled records that have been processed by now and advances the
+// positions past them. If the poll is not finished, each position stops at its partition's first
+// unprocessed record.
+func (cl *clients) settlePolledRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.before = m.doneBy(now)
+	m.priorWork = m.totalsAt(now)
 	if m.config.Processing.Failing != nil {
-		cl.setAside(now, i)
+		cl.settleFailedRecords(now, i)
 	}
 	for k := range m.owned {
 		o := &m.owned[k]
-		if o.done < o.taken && o.done != positionUnknown {
-			o.done = o.taken
+		if o.processedOffset < o.polledOffset && o.processedOffset != positionUnknown {
+			o.processedOffset = o.polledOffset
 		}
 	}
-	for k := range m.polled {
-		r := &m.polled[k]
-		if at := m.workFrom.Add(r.done); at <= now {
-			if !m.exactlyOnce() {
-				cl.tellRead(at, i, r)
-				cl.cluster.noteProcessed(at, m.group, r)
+	for k := range m.polledRecords {
+		r := &m.polledRecords[k]
+		if at := m.processingStart.Add(r.finishDelay); at <= now {
+			if !m.isExactlyOnce() {
+				cl.recordProcessed(at, i, r)
+				cl.cluster.countProcessed(at, m.group, r)
 			} else if m.stillOwns(r) {
-				m.uncertain = append(m.uncertain, *r)
+				m.txnRecords = append(m.txnRecords, *r)
 			}
-		} else if at := m.slot[r.flat]; at >= 0 {
-			m.owned[at].done = min(m.owned[at].done, r.offset)
+		} else if at := m.ownedIndex[r.flatPartition]; at >= 0 {
+			m.owned[at].processedOffset = min(m.owned[at].processedOffset, r.offset)
 		}
 	}
 	g := &cl.cluster.consumers.groups[m.group]
-	for k := range m.polled {
-		r := &m.polled[k]
-		if at := m.slot[r.flat]; at >= 0 && g.owner[r.flat] == i {
-			g.processed[r.flat] = max(g.processed[r.flat], m.owned[at].done)
+	for k := range m.polledRecords {
+		r := &m.polledRecords[k]
+		if at := m.ownedIndex[r.flatPartition]; at >= 0 && g.owners[r.flatPartition] == i {
+			g.processedOffsets[r.flatPartition] = max(g.processedOffsets[r.flatPartition], m.owned[at].processedOffset)
 		}
 	}
-	m.polled = m.polled[:0]
+	m.polledRecords = m.polledRecords[:0]
 	m.processing = false
-	cl.tellPollEnd(now, i)
+	cl.recordPollEnd(now, i)
 }

@@ -12,53 +12,55 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A polledRecord is one record in the application's hands. Its work begins and is done
-// so long after the work on the poll has begun.
+// A polledRecord is a record that poll has returned to the application. Its startDelay and
+// finishDelay are measured from the time at which processing of the poll began.
 type polledRecord struct {
-	record recordID
-	flat   flatID
-	offset kafka.Offset
-	batch  batchID
-	trial  trial
-	life   int64         // of the partition in its owner's hands
-	work   time.Duration // that it is where nothing is slow
-	begun  time.Duration
-	done   time.Duration
+	record        recordID
+	flatPartition groupPartitionID
+	offset        kafka.Offset
+	batch         batchID
+	result        attemptResult
+	assignmentID  int64         // identifies the partition assignment under which the record was polled
+	baseDuration  time.Duration // processing time without any slowdown
+	startDelay    time.Duration
+	finishDelay   time.Duration
 }
 
-// A downstream is what a member's application waits for while it works on a record. Each
-// fault makes it so many times slower as it is without.
-type downstream struct{ factors []float64 }
+// A downstream is the external dependency that a consumer's application waits for while it
+// processes a record. Each active fault multiplies the processing time by a factor.
+type downstream struct{ slowdownFactors []float64 }
 
-func (d *downstream) slow(factor float64) { d.factors = append(d.factors, factor) }
+func (d *downstream) addSlowdown(factor float64) {
+	d.slowdownFactors = append(d.slowdownFactors, factor)
+}
 
-func (d *downstream) heal(factor float64) {
-	if i := slices.Index(d.factors, factor); i >= 0 {
-		d.factors = slices.Delete(d.factors, i, i+1)
+func (d *downstream) removeSlowdown(factor float64) {
+	if i := slices.Index(d.slowdownFactors, factor); i >= 0 {
+		d.slowdownFactors = slices.Delete(d.slowdownFactors, i, i+1)
 	}
 }
 
-// endless is longer than any run; twice as long is still a time.Duration.
-const endless = 100 * 365 * 24 * time.Hour
+// maxProcessingTime is longer than any run, yet can be doubled without overflowing a time.Duration.
+const maxProcessingTime = 100 * 365 * 24 * time.Hour
 
-// takes is how long work takes that is begun now.
-func (d *downstream) takes(work time.Duration) time.Duration {
-	if len(d.factors) == 0 {
+// slowedDuration returns how long the given work takes under the currently active slowdowns.
+func (d *downstream) slowedDuration(work time.Duration) time.Duration {
+	if len(d.slowdownFactors) == 0 {
 		return work
 	}
 	slow := 1.0
-	for _, f := range d.factors {
+	for _, f := range d.slowdownFactors {
 		slow *= f
 	}
-	return time.Duration(min(float64(work)*slow, float64(endless)))
+	return time.Duration(min(float64(work)*slow, float64(maxProcessingTime)))
 }
 
-// A crew is the threads of an application: when each is free, from the beginning of the
-// work on a poll.
-type crew []time.Duration
+// workerThreads holds, for each thread of an application, the time at which it becomes free,
+// measured from the start of a poll's processing.
+type workerThreads []time.Duration
 
-// gather is a crew of n that is free from the beginning on.
-func (c crew) gather(n int) crew {
+// reset returns n idle threads, or at least one, reusing the receiver's memory.
+func (c workerThreads) reset(n int) workerThreads {
 	c = c[:0]
 	for range max(1, n) {
 		c = append(c, 0)
@@ -66,8 +68,8 @@ func (c crew) gather(n int) crew {
 	return c
 }
 
-// next is the thread that is free first, the lowest of equals.
-func (c crew) next() int {
+// firstFree returns the index of the thread that becomes free first. The lowest index wins a tie.
+func (c workerThreads) firstFree() int {
 	first := 0
 	for t := range c {
 		if c[t] < c[first] {
@@ -77,101 +79,101 @@ func (c crew) next() int {
 	return first
 }
 
-// workOn gives each record, in order, to the thread that is free first.
-func (c crew) workOn(records []polledRecord, d *downstream) {
+// schedule assigns each record, in order, to the thread that becomes free first.
+func (c workerThreads) schedule(records []polledRecord, d *downstream) {
 	for k := range records {
-		r, t := &records[k], c.next()
-		r.begun = c[t]
-		r.done = min(r.begun+d.takes(r.work), endless)
-		c[t] = r.done
+		r, t := &records[k], c.firstFree()
+		r.startDelay = c[t]
+		r.finishDelay = min(r.startDelay+d.slowedDuration(r.baseDuration), maxProcessingTime)
+		c[t] = r.finishDelay
 	}
 }
 
-// processingTime draws the work on one record.
-func processingTime(s *rng.Stream, p *scenario.Processing) time.Duration {
+// drawProcessingTime returns a random processing time for one record.
+func drawProcessingTime(s *rng.Stream, p *scenario.Processing) time.Duration {
 	switch p.Distribution {
 	case scenario.ExponentialTime:
 		return s.ExpDuration(p.Time)
 	case scenario.LognormalTime:
-		return lognormal(s, p.Time, p.P99)
+		return drawLognormal(s, p.Time, p.P99)
 	case scenario.FixedTime:
 	}
 	return p.Time
 }
 
-// lognormal draws a duration with this mean and 99th percentile.
-func lognormal(s *rng.Stream, mean, p99 time.Duration) time.Duration {
+// drawLognormal returns a lognormally distributed duration with the given mean and 99th percentile.
+func drawLognormal(s *rng.Stream, mean, p99 time.Duration) time.Duration {
 	sigma := rng.LognormalSigma(float64(mean), float64(p99))
 	return time.Duration(float64(mean) * math.Exp(sigma*s.Norm()-sigma*sigma/2))
 }
 
-// pollCost is the client's own time for a poll.
+// pollCost returns the time that the client library itself spends on the current poll.
 func (m *memberState) pollCost() time.Duration {
-	cost := host.CostOf(m.config.Client)
-	return cost.Fetch + time.Duration(len(m.polled))*cost.Consume
+	cost := host.ClientCostOf(m.config.Client)
+	return cost.PerFetch + time.Duration(len(m.polledRecords))*cost.PerConsumedRecord
 }
 
-// beginWork lets a member's application work on what it has just polled.
-func (cl *clients) beginWork(now sim.Time, i memberID) {
+// startProcessing starts the application's work on the records that a consumer has just polled.
+func (cl *clients) startProcessing(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	p := &m.config.Processing
-	for k := range m.polled {
-		m.polled[k].work = processingTime(&m.stream, p)
+	for k := range m.polledRecords {
+		m.polledRecords[k].baseDuration = drawProcessingTime(&m.processingRandom, p)
 	}
 	if p.Failing != nil {
-		cl.tryPolled(now, i)
+		cl.decideAttemptResults(now, i)
 	}
-	m.workFrom = now.Add(m.pollCost())
-	if len(p.Calls) > 0 && len(m.polled) > 0 {
-		cl.beginCalls(i)
+	m.processingStart = now.Add(m.pollCost())
+	if len(p.Calls) > 0 && len(m.polledRecords) > 0 {
+		cl.startServiceCalls(i)
 		return
 	}
-	cl.threads = cl.threads.gather(p.Threads)
-	cl.threads.workOn(m.polled, &m.downstream)
-	cl.planPollDone(now, m)
+	cl.threads = cl.threads.reset(p.Threads)
+	cl.threads.schedule(m.polledRecords, &m.downstream)
+	cl.schedulePollDone(now, m)
 }
 
-// planPollDone sets the end of the work on a poll.
-func (cl *clients) planPollDone(now sim.Time, m *memberState) {
+// schedulePollDone schedules the event for the time at which the last record of a poll is finished.
+func (cl *clients) schedulePollDone(now sim.Time, m *memberState) {
 	end := time.Duration(0)
-	for k := range m.polled {
-		end = max(end, m.polled[k].done)
+	for k := range m.polledRecords {
+		end = max(end, m.polledRecords[k].finishDelay)
 	}
-	m.polls++
-	cl.engine.Schedule(max(now, m.workFrom.Add(end)), evPollDone, m.node, m.polls)
+	m.pollGeneration++
+	cl.engine.Schedule(max(now, m.processingStart.Add(end)), evPollDone, m.node, m.pollGeneration)
 }
 
-// replanWork plans the rest of the work on a poll anew, after a change of the downstream
-// or, where the process stood still from an earlier moment on, after that. A record
-// that had been begun keeps its time: what it waits for has gone on meanwhile.
-func (cl *clients) replanWork(stood, now sim.Time, i memberID) {
+// rescheduleProcessing recomputes the rest of a poll's processing after the downstream has changed,
+// or after the process was paused from pausedAt until now. A record that had already started keeps
+// its duration, because the downstream continued to work in the meantime.
+func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if !m.processing || m.workFrom == sim.Never || len(m.config.Processing.Calls) > 0 {
+	if !m.processing || m.processingStart == sim.Never || len(m.config.Processing.Calls) > 0 {
 		return
 	}
-	from, on := stood.Sub(m.workFrom), now.Sub(m.workFrom)
-	threads := cl.threads.gather(m.config.Processing.Threads)
+	from, resumeDelay := pausedAt.Sub(m.processingStart), now.Sub(m.processingStart)
+	threads := cl.threads.reset(m.config.Processing.Threads)
 	begun := 0
-	for ; begun < len(m.polled) && m.polled[begun].begun < from; begun++ {
-		r := &m.polled[begun]
-		if r.done > from {
-			r.done = max(r.done, on)
+	for ; begun < len(m.polledRecords) && m.polledRecords[begun].startDelay < from; begun++ {
+		r := &m.polledRecords[begun]
+		if r.finishDelay > from {
+			r.finishDelay = max(r.finishDelay, resumeDelay)
 		}
-		threads[threads.next()] = r.done
+		threads[threads.firstFree()] = r.finishDelay
 	}
 	for t := range threads {
-		threads[t] = max(threads[t], on)
+		threads[t] = max(threads[t], resumeDelay)
 	}
-	threads.workOn(m.polled[begun:], &m.downstream)
+	threads.schedule(m.polledRecords[begun:], &m.downstream)
 	cl.threads = threads
-	cl.planPollDone(now, m)
+	cl.schedulePollDone(now, m)
 }
 
-// changeDownstream begins or ends a fault of what a member's application waits for.
+// changeDownstream starts or ends a slowdown of a consumer's downstream dependency.
 func (cl *clients) changeDownstream(now sim.Time, i memberID, change func(d *downstream)) {
 	m := &cl.cluster.consumers.members[i]
 	change(&m.downstream)
-	if !cl.net.processes[m.node].paused { // else it is planned anew when the process goes on
-		cl.replanWork(now, now, i)
+	if !cl.net.processes[m.node].paused { // a paused consumer is rescheduled when it resumes
+		cl.rescheduleProcessing(now, now, i)
 	}
 }

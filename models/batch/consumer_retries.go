@@ -9,58 +9,64 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A trial is how the work on a polled record ends.
-type trial uint8
+// An attemptResult is the outcome of one attempt to process a polled record.
+type attemptResult uint8
 
 const (
-	succeeds  trial = iota
-	repeats         // it fails, and is done again: its partition waits for it
-	handsOn         // it fails, and is to be written to the retry topic
-	handedOn        // that is done
-	givesUp         // it fails, and the member goes on without it
-	putAside        // it fails, and is a dead letter
-	postponed       // it is not tried, because the consumer thread backs off for an earlier record
+	attemptSucceeded        attemptResult = iota
+	attemptRetryInPlace                   // failed; blocks its partition until it is retried
+	attemptNeedsRetryTopic                // failed; must still be written to the retry topic
+	attemptSentToRetryTopic               // failed; has been passed to the retry topic's producer
+	attemptSkipped                        // failed; the consumer continues without it
+	attemptDeadLettered                   // failed; counted as a dead letter
+	attemptPostponed                      // not attempted, because the consumer thread is backing off for an earlier record
 )
 
-// trialOf is a failure of which this becomes.
-func trialOf(then scenario.OnFailure) trial {
+// attemptResultOf returns the result of a failed attempt under the given failure policy.
+func attemptResultOf(then scenario.OnFailure) attemptResult {
 	switch then {
 	case scenario.Skip:
-		return givesUp
+		return attemptSkipped
 	case scenario.DeadLetter:
-		return putAside
+		return attemptDeadLettered
 	case scenario.RetryTopic:
-		return handsOn
+		return attemptNeedsRetryTopic
 	case scenario.Block:
 	}
-	return repeats
+	return attemptRetryInPlace
 }
 
-// waits says whether a partition waits for the record.
-func (t trial) waits() bool { return t == repeats || t == handsOn || t == postponed }
-
-// A failing is what a group knows of a record that fails, or did.
-type failing struct {
-	first polledRecord // where it stands in a topic of the scenario
-	since sim.Time     // the first try
-	tries int
-	// attempts counts the tries of each member where the consumer thread backs off. The count is
-	// in the thread's memory, so the next owner of the partition starts again from zero.
-	attempts map[nodeID]int
+// blocksPartition reports whether a record with this result keeps its partition's position from
+// advancing.
+func (t attemptResult) blocksPartition() bool {
+	return t == attemptRetryInPlace || t == attemptNeedsRetryTopic || t == attemptPostponed
 }
 
-// triesOf returns the number of tries that determines a member's next backoff.
-func (x failing) triesOf(m *memberState) int {
-	if x.attempts == nil {
-		return x.tries
+// A retryState tracks a record that a group has failed to process at least once.
+type retryState struct {
+	original       polledRecord // the record as polled from its source topic, not from a retry topic
+	firstFailureAt sim.Time     // time of the first failed attempt
+	failureCount   int
+	// failuresByNode counts each consumer's failed attempts when the consumer thread itself backs
+	// off. The count lives in the thread's memory, so the partition's next owner starts again from
+	// zero.
+	failuresByNode map[nodeID]int
+}
+
+// failuresFor returns the number of failed attempts that determines a consumer's next backoff.
+func (x retryState) failuresFor(m *memberState) int {
+	if x.failuresByNode == nil {
+		return x.failureCount
 	}
-	return max(1, x.attempts[m.node])
+	return max(1, x.failuresByNode[m.node])
 }
 
-// origin is the record of which a record is a copy, made by a group, or by any if that is -1; or itself.
-func (cl *clients) origin(r recordID, group int32) recordID {
-	for int(r) < len(cl.cluster.originals.of) {
-		from := &cl.cluster.originals.of[r]
+// originalRecord follows a chain of forwarded copies back to its source record. It follows only
+// copies made by the given group, or by any group if group is -1. A record that is not a copy is
+// its own source.
+func (cl *clients) originalRecord(r recordID, group int32) recordID {
+	for int(r) < len(cl.cluster.originals.sources) {
+		from := &cl.cluster.originals.sources[r]
 		if from.record < 0 || group >= 0 && from.group != group {
 			break
 		}
@@ -69,199 +75,207 @@ func (cl *clients) origin(r recordID, group int32) recordID {
 	return r
 }
 
-// fails says whether the processing of a record fails at first. That is a matter of the record: it is the same
-// whoever reads it, and how often.
-func (cl *clients) fails(g *scenario.Group, r recordID) bool {
-	draw := rng.New(rng.Derive(cl.seed, uint64(cl.cluster.records[cl.origin(r, -1)].at)), "group/"+g.Name, "failures")
+// isFailingRecord reports whether the group's first attempt to process a record fails. The result
+// depends only on the record, not on which consumer reads it or how often.
+func (cl *clients) isFailingRecord(g *scenario.Group, r recordID) bool {
+	draw := rng.New(rng.DeriveSeed(cl.seed, uint64(cl.cluster.records[cl.originalRecord(r, -1)].createdAt)), "group/"+g.Name, "failures")
 	return draw.Bernoulli(g.Processing.Failing.Share)
 }
 
-// tryPolled finds out how the work on each record of a poll will end. What stands behind a record for which its partition
-// waits is left for later, and so are records of a retry topic that are not due.
-func (cl *clients) tryPolled(now sim.Time, i memberID) {
+// decideAttemptResults determines the outcome of processing each record in a poll. Records behind
+// one that blocks its partition are left for later, as are retry topic records that are not due
+// yet.
+func (cl *clients) decideAttemptResults(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	waiting, kept := cl.waiting[:0], m.polled[:0]
-	for _, r := range m.polled {
-		if len(waiting) > 0 && m.config.Processing.Failing.Sleeps() {
-			r.trial, r.work = postponed, 0
+	waiting, kept := cl.waitingPartitions[:0], m.polledRecords[:0]
+	for _, r := range m.polledRecords {
+		if len(waiting) > 0 && m.config.Processing.Failing.BackoffBlocksConsumer() {
+			r.result, r.baseDuration = attemptPostponed, 0
 			kept = append(kept, r)
 			continue
 		}
-		if slices.Contains(waiting, r.flat) {
+		if slices.Contains(waiting, r.flatPartition) {
 			continue
 		}
-		if due := cl.due(m, &r); due > now {
-			waiting = append(waiting, r.flat)
+		if due := cl.retryDueAt(m, &r); due > now {
+			waiting = append(waiting, r.flatPartition)
 			if m.stillOwns(&r) {
-				cl.seek(now, i, &m.owned[m.slot[r.flat]], r.offset, due)
+				cl.seek(now, i, &m.owned[m.ownedIndex[r.flatPartition]], r.offset, due)
 			}
 			continue
 		}
-		if r.trial = cl.try(now, i, &r); r.trial == repeats {
-			waiting = append(waiting, r.flat)
+		if r.result = cl.attemptRecord(now, i, &r); r.result == attemptRetryInPlace {
+			waiting = append(waiting, r.flatPartition)
 		}
 		kept = append(kept, r)
 	}
-	m.polled, cl.waiting = kept, waiting
+	m.polledRecords, cl.waitingPartitions = kept, waiting
 }
 
-// try is one try to process a record.
-func (cl *clients) try(now sim.Time, i memberID, r *polledRecord) trial {
+// attemptRecord returns the result of one attempt to process a record.
+func (cl *clients) attemptRecord(now sim.Time, i memberID, r *polledRecord) attemptResult {
 	m := &cl.cluster.consumers.members[i]
-	if !cl.fails(m.config, r.record) {
-		return succeeds
+	if !cl.isFailingRecord(m.config, r.record) {
+		return attemptSucceeded
 	}
-	x, before := cl.cluster.consumers.groups[m.group].failing[cl.origin(r.record, int32(m.group))]
-	if before && now.Sub(x.since) >= m.config.Processing.Failing.Lasts {
-		return succeeds
+	x, failedBefore := cl.cluster.consumers.groups[m.group].failedRecords[cl.originalRecord(r.record, int32(m.group))]
+	if failedBefore && now.Sub(x.firstFailureAt) >= m.config.Processing.Failing.Lasts {
+		return attemptSucceeded
 	}
-	return cl.fail(now, i, r)
+	return cl.countFailedAttempt(now, i, r)
 }
 
-// callFailed is a try that was to succeed, and a service has not answered. If the record is tried again while its partition
-// waits, its thread does so, at the time that is returned; else that is Never. Spring ends the poll instead.
-func (cl *clients) callFailed(now sim.Time, i memberID, r *polledRecord) sim.Time {
-	if r.trial != succeeds {
+// onServiceCallFailed handles a failed service call for a record that would otherwise have
+// succeeded. If the same thread retries the record in place, it returns the time of the retry, and
+// otherwise Never. Spring ends the poll instead of retrying within it.
+func (cl *clients) onServiceCallFailed(now sim.Time, i memberID, r *polledRecord) sim.Time {
+	if r.result != attemptSucceeded {
 		return sim.Never
 	}
 	m := &cl.cluster.consumers.members[i]
-	if how := cl.fail(now, i, r); how != repeats {
-		r.trial = how
+	if outcome := cl.countFailedAttempt(now, i, r); outcome != attemptRetryInPlace {
+		r.result = outcome
 		return sim.Never
 	}
 	if m.config.Processing.Failing.Backoff != scenario.SleepBetweenPolls {
-		return cl.nextTry(now, m, r)
+		return cl.nextAttemptAt(now, m, r)
 	}
-	r.trial = repeats
-	for k := m.next; k < m.toCall; k++ {
-		m.polled[k].trial, m.polled[k].done = postponed, 0
+	r.result = attemptRetryInPlace
+	for k := m.nextCallIndex; k < m.callLimit; k++ {
+		m.polledRecords[k].result, m.polledRecords[k].finishDelay = attemptPostponed, 0
 	}
-	m.left, m.toCall = m.left-(m.toCall-m.next), m.next
+	m.unfinishedCalls, m.callLimit = m.unfinishedCalls-(m.callLimit-m.nextCallIndex), m.nextCallIndex
 	return sim.Never
 }
 
-// fail counts a try that fails, and says what becomes of the record.
-func (cl *clients) fail(now sim.Time, i memberID, r *polledRecord) trial {
+// countFailedAttempt counts a failed attempt and returns what happens to the record next.
+func (cl *clients) countFailedAttempt(now sim.Time, i memberID, r *polledRecord) attemptResult {
 	m := &cl.cluster.consumers.members[i]
-	rule, known, id := m.config.Processing.Failing, cl.cluster.consumers.groups[m.group].failing, cl.origin(r.record, int32(m.group))
-	x, before := known[id]
-	if !before {
-		x.first, x.since = *r, now
+	rule, known, id := m.config.Processing.Failing, cl.cluster.consumers.groups[m.group].failedRecords, cl.originalRecord(r.record, int32(m.group))
+	x, failedBefore := known[id]
+	if !failedBefore {
+		x.original, x.firstFailureAt = *r, now
 	}
-	x.tries++
-	if rule.Sleeps() {
-		if x.attempts == nil {
-			x.attempts = map[nodeID]int{}
+	x.failureCount++
+	if rule.BackoffBlocksConsumer() {
+		if x.failuresByNode == nil {
+			x.failuresByNode = map[nodeID]int{}
 		}
-		x.attempts[m.node]++
+		x.failuresByNode[m.node]++
 	}
 	known[id] = x
-	cl.tellFailure(now, i, &x.first)
-	how := trialOf(rule.Then)
-	if len(rule.Pauses) > 0 && x.triesOf(m) > len(rule.Pauses) {
-		how = trialOf(rule.Last)
+	cl.recordProcessingFailure(now, i, &x.original)
+	outcome := attemptResultOf(rule.Then)
+	if len(rule.Pauses) > 0 && x.failuresFor(m) > len(rule.Pauses) {
+		outcome = attemptResultOf(rule.Last)
 	}
-	if !how.waits() {
-		delete(x.attempts, m.node)
+	if !outcome.blocksPartition() {
+		delete(x.failuresByNode, m.node)
 	}
-	if how.waits() && x.tries == 1 {
-		cl.readOf(m, r).retried++
+	if outcome.blocksPartition() && x.failureCount == 1 {
+		cl.readCountsOf(m, r).retried++
 	}
-	return how
+	return outcome
 }
 
-// readOf is where it is counted what becomes of a record of the scenario's topics.
-func (cl *clients) readOf(m *memberState, r *polledRecord) *readCounts {
-	return &cl.cluster.observed.reads[cl.plan.groups[m.group].partitions[r.flat].reading]
+// readCountsOf returns the counters for the group and topic of a polled record, which must not come
+// from a retry topic.
+func (cl *clients) readCountsOf(m *memberState, r *polledRecord) *consumptionCounts {
+	return &cl.cluster.metrics.consumption[cl.topology.groups[m.group].partitions[r.flatPartition].subscription]
 }
 
-// due is when a record may be tried: in a retry topic after the pause that its partition is for.
-func (cl *clients) due(m *memberState, r *polledRecord) sim.Time {
-	gp := &cl.plan.groups[m.group]
-	if int(r.flat) < gp.given {
+// retryDueAt returns the earliest time at which a record may be processed. A record in a retry
+// topic is due after the delay that belongs to its partition. All other records are due
+// immediately.
+func (cl *clients) retryDueAt(m *memberState, r *polledRecord) sim.Time {
+	gp := &cl.topology.groups[m.group]
+	if int(r.flatPartition) < gp.sourcePartitions {
 		return 0
 	}
 	pauses := m.config.Processing.Failing.Pauses
-	return cl.cluster.records[r.record].at.Add(pauses[(int(r.flat)-gp.given)/((len(gp.partitions)-gp.given)/len(pauses))])
+	return cl.cluster.records[r.record].createdAt.Add(pauses[(int(r.flatPartition)-gp.sourcePartitions)/((len(gp.partitions)-gp.sourcePartitions)/len(pauses))])
 }
 
-// partitionOfRetry is the partition of the retry topic to which a record goes that has failed.
-func (cl *clients) partitionOfRetry(m *memberState, r *polledRecord) int32 {
-	x := cl.cluster.consumers.groups[m.group].failing[cl.origin(r.record, int32(m.group))]
-	gp := &cl.plan.groups[m.group]
+// retryPartitionFor returns the partition of the retry topic to which a failed record is written.
+func (cl *clients) retryPartitionFor(m *memberState, r *polledRecord) int32 {
+	x := cl.cluster.consumers.groups[m.group].failedRecords[cl.originalRecord(r.record, int32(m.group))]
+	gp := &cl.topology.groups[m.group]
 	pauses := len(m.config.Processing.Failing.Pauses)
-	each := (len(gp.partitions) - gp.given) / pauses
-	return int32((min(x.tries, pauses)-1)*each + cl.plan.partitions[gp.partitions[x.first.flat].partition].number%each)
+	partitionsPerStage := (len(gp.partitions) - gp.sourcePartitions) / pauses
+	return int32((min(x.failureCount, pauses)-1)*partitionsPerStage + cl.topology.partitions[gp.partitions[x.original.flatPartition].partition].number%partitionsPerStage)
 }
 
-// nextTry is when a member tries a record again for which its partition waits.
-func (cl *clients) nextTry(now sim.Time, m *memberState, r *polledRecord) sim.Time {
+// nextAttemptAt returns the time at which a consumer retries a record that blocks its partition.
+func (cl *clients) nextAttemptAt(now sim.Time, m *memberState, r *polledRecord) sim.Time {
 	pauses := m.config.Processing.Failing.Pauses
-	if len(pauses) == 0 || r.trial == handsOn {
+	if len(pauses) == 0 || r.result == attemptNeedsRetryTopic {
 		return now
 	}
-	return now.Add(pauses[min(cl.cluster.consumers.groups[m.group].failing[cl.origin(r.record, int32(m.group))].triesOf(m), len(pauses))-1])
+	return now.Add(pauses[min(cl.cluster.consumers.groups[m.group].failedRecords[cl.originalRecord(r.record, int32(m.group))].failuresFor(m), len(pauses))-1])
 }
 
-// setAside takes out of a poll what nobody will process here of that which is done by now. A record for which its
-// partition waits counts as not done.
-func (cl *clients) setAside(now sim.Time, i memberID) {
+// settleFailedRecords removes from a poll the records that this consumer will not process, such as
+// skipped ones and those sent to the retry topic. It marks records that block their partition as
+// unfinished.
+func (cl *clients) settleFailedRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.group]
-	m.polled = slices.DeleteFunc(m.polled, func(r polledRecord) bool {
-		passed := r.trial == handedOn || r.trial == givesUp && m.workFrom.Add(r.done) <= now
-		if passed && g.owner[r.flat] == i {
-			g.processed[r.flat] = max(g.processed[r.flat], r.offset+1)
+	m.polledRecords = slices.DeleteFunc(m.polledRecords, func(r polledRecord) bool {
+		passed := r.result == attemptSentToRetryTopic || r.result == attemptSkipped && m.processingStart.Add(r.finishDelay) <= now
+		if passed && g.owners[r.flatPartition] == i {
+			g.processedOffsets[r.flatPartition] = max(g.processedOffsets[r.flatPartition], r.offset+1)
 		}
-		return passed || r.trial.waits() && !m.stillOwns(&r)
+		return passed || r.result.blocksPartition() && !m.stillOwns(&r)
 	})
-	for k := range m.polled {
-		r := &m.polled[k]
-		if r.trial.waits() {
-			if r.trial != postponed {
-				m.owned[m.slot[r.flat]].retryAt = cl.nextTry(now, m, r)
+	for k := range m.polledRecords {
+		r := &m.polledRecords[k]
+		if r.result.blocksPartition() {
+			if r.result != attemptPostponed {
+				m.owned[m.ownedIndex[r.flatPartition]].retryAt = cl.nextAttemptAt(now, m, r)
 			}
-			r.done = endless
-		} else if at := m.workFrom.Add(r.done); at <= now {
-			cl.endRetries(at, i, r)
+			r.finishDelay = maxProcessingTime
+		} else if at := m.processingStart.Add(r.finishDelay); at <= now {
+			cl.finishRetries(at, i, r)
 		}
 	}
 }
 
-// endRetries counts a record in its own topic that is processed, or put aside.
-func (cl *clients) endRetries(at sim.Time, i memberID, r *polledRecord) {
+// finishRetries accounts for a record that was processed or dead-lettered. A record from a retry
+// topic is counted in its source topic.
+func (cl *clients) finishRetries(at sim.Time, i memberID, r *polledRecord) {
 	m := &cl.cluster.consumers.members[i]
 	first := r
-	if int(r.flat) >= cl.plan.groups[m.group].given {
-		x := cl.cluster.consumers.groups[m.group].failing[cl.origin(r.record, int32(m.group))]
-		first = &x.first
+	if int(r.flatPartition) >= cl.topology.groups[m.group].sourcePartitions {
+		x := cl.cluster.consumers.groups[m.group].failedRecords[cl.originalRecord(r.record, int32(m.group))]
+		first = &x.original
 	}
-	if r.trial == putAside && cl.cluster.records[first.record].done>>cl.plan.groups[m.group].bit&1 == 0 {
-		cl.readOf(m, first).deadLettered++
+	if r.result == attemptDeadLettered && cl.cluster.records[first.record].processedBy>>cl.topology.groups[m.group].bit&1 == 0 {
+		cl.readCountsOf(m, first).deadLettered++
 	}
 	if first != r {
-		cl.tellRead(at, i, first)
-		cl.cluster.noteProcessed(at, m.group, first)
+		cl.recordProcessed(at, i, first)
+		cl.cluster.countProcessed(at, m.group, first)
 	}
 }
 
-// seekBack has a member read on from the records for which their partitions wait. It goes on with its other partitions
-// meanwhile.
-func (cl *clients) seekBack(now sim.Time, i memberID) {
+// seekToBlockedRecords rewinds each blocked partition to its first unprocessed record. The consumer
+// continues to read its other partitions in the meantime.
+func (cl *clients) seekToBlockedRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	for k := range m.owned {
-		if o := &m.owned[k]; o.done >= 0 && o.done != o.taken {
-			cl.seek(now, i, o, o.done, o.retryAt)
+		if o := &m.owned[k]; o.processedOffset >= 0 && o.processedOffset != o.polledOffset {
+			cl.seek(now, i, o, o.processedOffset, o.retryAt)
 		}
 	}
 }
 
-// seek has a member read a partition from an offset on, and not before an instant.
+// seek moves a consumer's position in a partition to the given offset, and delays the next fetch
+// until time at.
 func (cl *clients) seek(now sim.Time, i memberID, o *ownedPartition, to kafka.Offset, at sim.Time) {
-	cl.dropChunks(i, o.flat)
-	o.buffered, o.asked = 0, -1 // what it has been asked for is not for this position
-	o.fetch, o.taken, o.lastEpoch, o.retryAt = to, to, o.takenEpoch, at
+	cl.dropBufferedData(i, o.flatPartition)
+	o.bufferedChunks, o.fetchingFrom = 0, -1 // the fetch in flight is for the old position
+	o.fetchOffset, o.polledOffset, o.fetchedEpoch, o.retryAt = to, to, o.polledEpoch, at
 	if at > now {
-		cl.engine.Schedule(at, evSourceRetry, cl.cluster.consumers.members[i].node, 0)
+		cl.engine.Schedule(at, evConsumerFetchRetry, cl.cluster.consumers.members[i].node, 0)
 	}
 }

@@ -10,89 +10,91 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// resetServices makes the services around Kafka.
+// resetServices creates the services that surround Kafka for a new replication.
 func (cl *clients) resetServices() {
-	spec := cl.plan.spec
+	spec := cl.topology.spec
 	if len(spec.Services) == 0 {
 		return
 	}
-	readers, givesUp := make([][]int, len(spec.Groups)), make([]bool, len(spec.Groups))
+	calledServices, givesUp := make([][]int, len(spec.Groups)), make([]bool, len(spec.Groups))
 	for g := range spec.Groups {
-		readers[g], givesUp[g] = spec.Groups[g].Processing.Calls, !spec.Groups[g].Processing.Failing.Insists()
+		calledServices[g], givesUp[g] = spec.Groups[g].Processing.Calls, !spec.Groups[g].Processing.Failing.RetriesCallsForever()
 	}
 	for i := range spec.Services {
-		p := publisher{acknowledged: spec.Services[i].Acknowledged}
+		p := publisher{waitsForAck: spec.Services[i].Acknowledged}
 		if by := spec.Services[i].Publishes; by != nil {
-			p.first = producerID(slices.IndexFunc(cl.plan.producers, func(x producerPlan) bool { return x.producer == *by }))
+			p.firstProducer = producerID(slices.IndexFunc(cl.topology.producers, func(x producerInfo) bool { return x.specIndex == *by }))
 		}
 		cl.publishers = append(cl.publishers, p)
 	}
 	for i := range spec.Requests {
-		cl.loads = append(cl.loads, recordSizes{workload.NewSizes(spec.Requests[i].RecordSize), rng.New(cl.seed, "requests/"+spec.Requests[i].Name, "sizes")})
+		cl.callerRecordSizes = append(cl.callerRecordSizes, recordSizeSampler{workload.NewSizeSampler(spec.Requests[i].RecordSize), rng.New(cl.seed, "requests/"+spec.Requests[i].Name, "sizes")})
 	}
 	cl.services = services.New(services.Options{
-		Services: spec.Services, Requests: spec.Requests, Curves: cl.shared.requests, Readers: readers, GivesUp: givesUp, Seed: cl.seed, Outside: cl,
-		Engine: &cl.engine, Kind: evService, Start: sim.Time(prologue), Warm: cl.cluster.observed.warmupEnds, End: cl.loadEnd,
+		Services: spec.Services, Requests: spec.Requests, Curves: cl.prepared.requestRates, ConsumerCalls: calledServices, ConsumerGivesUp: givesUp, Seed: cl.seed, Environment: cl,
+		Engine: &cl.engine, EventKind: evService, Start: sim.Time(prologueDuration), WarmupEnd: cl.cluster.metrics.warmupEnd, End: cl.loadEnd,
 	})
 }
 
-// beginCalls has the threads of an application begin with what it has polled. When a record is done is known when the
-// services that it needs have answered.
-func (cl *clients) beginCalls(i memberID) {
+// startServiceCalls starts the application's threads on the polled records. A record's finish time
+// is known only when the services that it calls have responded.
+func (cl *clients) startServiceCalls(i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.polls++
-	m.toCall = 0
-	for ; m.toCall < len(m.polled) && m.polled[m.toCall].trial != postponed; m.toCall++ {
-		m.polled[m.toCall].begun, m.polled[m.toCall].done = endless, endless
+	m.pollGeneration++
+	m.callLimit = 0
+	for ; m.callLimit < len(m.polledRecords) && m.polledRecords[m.callLimit].result != attemptPostponed; m.callLimit++ {
+		m.polledRecords[m.callLimit].startDelay, m.polledRecords[m.callLimit].finishDelay = maxProcessingTime, maxProcessingTime
 	}
-	m.next, m.left = 0, m.toCall
-	for range min(max(1, m.config.Processing.Threads), m.toCall) {
-		cl.callNextService(m.workFrom, i)
+	m.nextCallIndex, m.unfinishedCalls = 0, m.callLimit
+	for range min(max(1, m.config.Processing.Threads), m.callLimit) {
+		cl.callNextService(m.processingStart, i)
 	}
 }
 
-// callNextService gives a thread the next record: its own work, and then the services.
+// callNextService starts the next polled record on a free thread, which does its own processing and
+// then calls the services.
 func (cl *clients) callNextService(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	r := &m.polled[m.next]
-	r.begun = now.Sub(m.workFrom)
-	cl.services.Ask(now.Add(m.downstream.takes(r.work)), m.group, int32(i), m.polls<<32|int64(m.next))
-	m.next++
+	r := &m.polledRecords[m.nextCallIndex]
+	r.startDelay = now.Sub(m.processingStart)
+	cl.services.CallFromConsumer(now.Add(m.downstream.slowedDuration(r.baseDuration)), m.group, int32(i), m.pollGeneration<<32|int64(m.nextCallIndex))
+	m.nextCallIndex++
 }
 
-// failedCall is set in the tag of a record for which a service has not answered.
-const failedCall = 1 << 31
+// failedCallFlag is the bit that is set in a record's tag when one of its service calls has failed.
+const failedCallFlag = 1 << 31
 
-// Answered is the last answer that a record of a member needs, or the first that is an error. A member that is paused hears it later.
-func (cl *clients) Answered(now sim.Time, who int32, tag int64, good bool) {
-	if !good {
-		tag |= failedCall
+// OnResponse handles the completion of a record's service calls: either the last response or the
+// first error. For a paused consumer, the event is deferred until it resumes.
+func (cl *clients) OnResponse(now sim.Time, member int32, tag int64, ok bool) {
+	if !ok {
+		tag |= failedCallFlag
 	}
-	m := &cl.cluster.consumers.members[who]
+	m := &cl.cluster.consumers.members[member]
 	if p := &cl.net.processes[m.node]; p.paused {
-		p.deferred = append(p.deferred, sim.Event{Kind: evAnswered, Entity: m.node, Arg: tag})
+		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evServiceResponse, Entity: m.node, Arg: tag})
 		return
 	}
-	cl.onAnswered(now, memberID(who), tag)
+	cl.onServiceResponse(now, memberID(member), tag)
 }
 
-func (cl *clients) onAnswered(now sim.Time, i memberID, tag int64) {
+func (cl *clients) onServiceResponse(now sim.Time, i memberID, tag int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || !m.processing || m.polls != tag>>32 {
+	if m.down || !m.processing || m.pollGeneration != tag>>32 {
 		return
 	}
-	r := &m.polled[tag&(failedCall-1)]
-	if tag&failedCall != 0 {
-		if again := cl.callFailed(now, i, r); again != sim.Never {
-			cl.services.Ask(max(again, now.Add(scenario.CallAgain)).Add(m.downstream.takes(r.work)), m.group, int32(i), tag&^failedCall)
+	r := &m.polledRecords[tag&(failedCallFlag-1)]
+	if tag&failedCallFlag != 0 {
+		if retryAt := cl.onServiceCallFailed(now, i, r); retryAt != sim.Never {
+			cl.services.CallFromConsumer(max(retryAt, now.Add(scenario.DefaultCallBackoff)).Add(m.downstream.slowedDuration(r.baseDuration)), m.group, int32(i), tag&^failedCallFlag)
 			return
 		}
 	}
-	r.done = now.Sub(m.workFrom)
-	if m.next < m.toCall {
+	r.finishDelay = now.Sub(m.processingStart)
+	if m.nextCallIndex < m.callLimit {
 		cl.callNextService(now, i)
 	}
-	if m.left--; m.left == 0 {
-		cl.planPollDone(now, m)
+	if m.unfinishedCalls--; m.unfinishedCalls == 0 {
+		cl.schedulePollDone(now, m)
 	}
 }

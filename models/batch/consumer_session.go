@@ -8,66 +8,66 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// kgoReloadWait is how long a partition waits whose position could not be validated or
-// listed, whatever the error (consumer.go listOrEpoch).
+// kgoReloadWait is how long franz-go waits before it retries a partition whose position could not
+// be validated or listed, whatever the error (consumer.go listOrEpoch).
 const kgoReloadWait = time.Second
 
-// A validation is how far a kgo member is with asking a leader that is new to it
-// whether the log still holds what it has consumed (OffsetForLeaderEpoch, KIP-320).
-// The partition is not fetched before.
-type validation uint8
+// A validationState is the progress of a franz-go consumer's check that a new leader's log still
+// contains what it has consumed (OffsetForLeaderEpoch, KIP-320). The partition is not fetched until
+// the check succeeds.
+type validationState uint8
 
 const (
-	validated validation = iota
+	validated validationState = iota
 	validationDue
-	validationAsked  // the request is under way
-	validationPaused // it failed
+	validationInFlight // the OffsetForLeaderEpoch request is in flight
+	validationBackoff  // the request failed and will be retried
 )
 
-// moveCursor takes over what a kgo member hears of a partition's leader, and reports
-// whether that ends its session (topics_and_partitions.go migrateCursorTo).
+// moveCursor updates a franz-go consumer's leader and epoch for a partition, and reports whether
+// the change restarts its consumer session (topics_and_partitions.go migrateCursorTo).
 func (m *memberState) moveCursor(flat int32, leader nodeID, epoch kafka.LeaderEpoch) bool {
-	known := m.leader[flat] >= 0
-	if known && m.leader[flat] == leader && m.epoch[flat] == epoch {
+	known := m.leaders[flat] >= 0
+	if known && m.leaders[flat] == leader && m.leaderEpochs[flat] == epoch {
 		return false
 	}
-	m.leader[flat], m.epoch[flat] = leader, epoch
-	if at := m.slot[flat]; known && at >= 0 {
-		m.owned[at].mustValidate()
+	m.leaders[flat], m.leaderEpochs[flat] = leader, epoch
+	if at := m.ownedIndex[flat]; known && at >= 0 {
+		m.owned[at].requireValidation()
 	}
 	return known
 }
 
-// mustValidate has a position validated, if there is one. It has an epoch to be validated
-// with whether it was consumed up to, committed, or found by ListOffsets.
-func (o *ownedPartition) mustValidate() {
-	if o.fetch >= 0 {
+// requireValidation marks the partition's position, if it has one, for validation. Every position
+// has a leader epoch to validate, whether it came from consuming, from a commit or from
+// ListOffsets.
+func (o *ownedPartition) requireValidation() {
+	if o.fetchOffset >= 0 {
 		o.validation = validationDue
 	}
 }
 
-// restartSession ends a kgo member's consumer session and begins another, as for every
-// change of a leader, whichever partition's (consumer.go stopSession, startNewSession):
-// fetches under way are cancelled with their connections, fetched data that the
-// application has not got is dropped, back-offs and pauses end.
+// restartSession restarts a franz-go consumer session, which happens whenever any partition changes
+// leader (consumer.go stopSession, startNewSession). Fetches in flight are cancelled and their
+// connections closed, buffered data is dropped, and all backoffs end.
 func (cl *clients) restartSession(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	for b := range m.sources {
-		s := &m.sources[b]
+	for b := range m.fetchSources {
+		s := &m.fetchSources[b]
 		if s.inFlight {
-			s.inFlight, s.session, s.peer.inc = false, 0, notConnected
+			s.inFlight, s.requestID, s.conn.incarnation = false, 0, notConnected
 		}
 		s.retryAt = min(s.retryAt, now)
 	}
-	for _, c := range m.buffered[m.head:] {
+	for _, c := range m.fetchBuffer[m.bufferHead:] {
 		cl.freeChunk(c)
 	}
-	m.buffered, m.head = m.buffered[:0], 0
+	m.fetchBuffer, m.bufferHead = m.fetchBuffer[:0], 0
 	for k := range m.owned {
 		o := &m.owned[k]
-		o.asked, o.buffered, o.retryAt = -1, 0, min(o.retryAt, now)
-		if o.fetch >= 0 {
-			o.fetch, o.lastEpoch = o.taken, o.takenEpoch
+		o.fetchingFrom, o.bufferedChunks, o.retryAt = -1, 0, min(o.retryAt, now)
+		if o.fetchOffset >= 0 {
+			o.fetchOffset, o.fetchedEpoch = o.polledOffset, o.polledEpoch
 		}
 		if o.validation != validated {
 			o.validation = validationDue
@@ -75,118 +75,121 @@ func (cl *clients) restartSession(now sim.Time, i memberID) {
 	}
 }
 
-// validate has positions validated that are due. kgo looks for newer metadata first, if
-// what it has is not young: the answer sends them (consumer.go listOrEpoch).
-func (cl *clients) validate(now sim.Time, i memberID) {
+// validatePositions starts the validations that are due. If its metadata is older than
+// metadata_min_age, franz-go refreshes it first and sends the validations when the response arrives
+// (consumer.go listOrEpoch).
+func (cl *clients) validatePositions(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if now < m.metadata.answered.Add(m.config.Config.MetadataMinAge) {
+	if now < m.metadata.lastResponseAt.Add(m.config.Config.MetadataMinAge) {
 		cl.sendValidations(now, i)
 		return
 	}
 	for k := range m.owned {
 		if m.owned[k].validation == validationDue {
-			cl.wantMetadata(now, i, refreshIfOld)
+			cl.refreshMetadata(now, i, refreshIfOld)
 			return
 		}
 	}
 }
 
-// sendValidations asks each leader, one request a broker.
+// sendValidations sends one OffsetForLeaderEpoch request to each leader of a partition whose
+// validation is due.
 func (cl *clients) sendValidations(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	for b := range nodeID(cl.plan.brokers) {
+	for b := range nodeID(cl.topology.brokerCount) {
 		id := noMessage
 		for k := range m.owned {
 			o := &m.owned[k]
-			if o.validation != validationDue || m.leader[o.flat] != b {
+			if o.validation != validationDue || m.leaders[o.flatPartition] != b {
 				continue
 			}
 			if id == noMessage {
-				id = cl.net.newMessage(msgValidate, m.node, b)
-				cl.net.tickets++
+				id = cl.net.newMessage(msgValidateOffset, m.node, b)
+				cl.net.lastTicket++
 			}
-			o.validation, o.ticket = validationAsked, cl.net.tickets
+			o.validation, o.validationID = validationInFlight, cl.net.lastTicket
 			msg := &cl.net.messages[id]
-			msg.parts = append(msg.parts, part{partition: o.partition, flat: o.flat, epoch: m.epoch[o.flat]})
+			msg.parts = append(msg.parts, partitionData{partition: o.partition, groupPartition: o.flatPartition, leaderEpoch: m.leaderEpochs[o.flatPartition]})
 		}
 		if id == noMessage {
 			continue
 		}
 		msg := &cl.net.messages[id]
-		msg.number = cl.net.tickets
+		msg.requestNumber = cl.net.lastTicket
 		msg.bytes = 60 + 30*int64(len(msg.parts))
-		cl.net.board(id, cl.peerConnection(now, m, b))
-		to := cl.reach(now, m.node, b, &m.kgo.peers[b])
-		msg.toInc, msg.dial = to.inc, to.dial
-		cl.engine.Schedule(now.Add(to.patience), evMemberValidate, m.node, msg.number)
-		cl.net.send(id, to.ready)
+		cl.net.attachToConnection(id, cl.kgoConnID(now, m, b))
+		to := cl.useKgoConn(now, m.node, b, &m.kgo.conns[b])
+		msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
+		cl.engine.Schedule(now.Add(to.requestTimeout), evValidationTimer, m.node, msg.requestNumber)
+		cl.net.send(id, to.readyAt)
 	}
 }
 
-// onValidate is a broker looking whether it leads what it is asked about, in the epoch
-// that the client knows (KafkaApis.handleOffsetForLeaderEpochRequest). Where its log
-// has diverged, the fetch that follows tells.
-func (cl *clients) onValidate(now sim.Time, id msgID) {
+// onValidationRequest handles an OffsetForLeaderEpoch request at a broker, which checks that it
+// leads each partition in the client's epoch (KafkaApis.handleOffsetForLeaderEpochRequest). In this
+// model, a diverged log is reported by the following fetch.
+func (cl *clients) onValidationRequest(now sim.Time, id msgID) {
 	m := &cl.net.messages[id]
 	for k := range m.parts {
-		cl.servers.ledFor(&m.parts[k], int(m.to))
+		cl.servers.leaderForFetch(&m.parts[k], int(m.to))
 	}
-	cl.net.reply(id, msgValidated, 60+30*int64(len(m.parts)), now)
+	cl.net.reply(id, msgValidateOffsetReply, 60+30*int64(len(m.parts)), now)
 }
 
-// onValidated takes the answer to the member.
-func (cl *clients) onValidated(now sim.Time, id msgID) {
+// onValidationResponse handles an OffsetForLeaderEpoch response at a consumer.
+func (cl *clients) onValidationResponse(now sim.Time, id msgID) {
 	msg := &cl.net.messages[id]
-	i, ticket := cl.memberOf(msg.to), msg.number
+	i, ticket := cl.memberOf(msg.to), msg.requestNumber
 	m := &cl.cluster.consumers.members[i]
-	m.kgo.peers[msg.from].used = now
+	m.kgo.conns[msg.from].lastUsedAt = now
 	for k := range msg.parts {
-		at := m.slot[msg.parts[k].flat]
-		if at < 0 || m.owned[at].ticket != ticket || m.owned[at].validation != validationAsked {
+		at := m.ownedIndex[msg.parts[k].groupPartition]
+		if at < 0 || m.owned[at].validationID != ticket || m.owned[at].validation != validationInFlight {
 			continue
 		}
-		if msg.parts[k].code == fetchOK {
+		if msg.parts[k].errorCode == fetchOK {
 			m.owned[at].validation = validated
 		}
 	}
-	cl.net.free(id)
-	cl.validationFailed(now, i, ticket)
-	cl.tryConsume(now, i)
+	cl.net.freeMessage(id)
+	cl.backOffValidations(now, i, ticket)
+	cl.maybeFetch(now, i)
 }
 
-// validationFailed lets the partitions of a request wait that it has not validated.
-func (cl *clients) validationFailed(now sim.Time, i memberID, ticket int64) {
+// backOffValidations schedules a retry for the partitions that the given request failed to
+// validate.
+func (cl *clients) backOffValidations(now sim.Time, i memberID, ticket int64) {
 	m := &cl.cluster.consumers.members[i]
 	failed := false
 	for k := range m.owned {
-		if o := &m.owned[k]; o.ticket == ticket && o.validation == validationAsked {
-			o.validation, failed = validationPaused, true
+		if o := &m.owned[k]; o.validationID == ticket && o.validation == validationInFlight {
+			o.validation, failed = validationBackoff, true
 		}
 	}
 	if failed {
-		cl.engine.Schedule(now.Add(kgoReloadWait), evMemberValidate, m.node, ticket)
+		cl.engine.Schedule(now.Add(kgoReloadWait), evValidationTimer, m.node, ticket)
 	}
 }
 
-// onMemberValidate is the end of a pause after a validation that failed, or of the
-// patience with one.
-func (cl *clients) onMemberValidate(now sim.Time, i memberID, ticket int64) {
+// onValidationTimer handles either the end of the backoff after a failed validation or the timeout
+// of a validation request.
+func (cl *clients) onValidationTimer(now sim.Time, i memberID, ticket int64) {
 	m := &cl.cluster.consumers.members[i]
 	if m.down {
 		return
 	}
 	paused := false
 	for k := range m.owned {
-		if o := &m.owned[k]; o.ticket == ticket && o.validation == validationPaused {
+		if o := &m.owned[k]; o.validationID == ticket && o.validation == validationBackoff {
 			o.validation, paused = validationDue, true
 		}
 	}
 	if paused {
-		cl.validate(now, i)
+		cl.validatePositions(now, i)
 		return
 	}
-	cl.validationFailed(now, i, ticket)
+	cl.backOffValidations(now, i, ticket)
 }
 
-// franzGo says whether a member is a kgo client.
-func (m *memberState) franzGo() bool { return m.config.Client == scenario.FranzGo }
+// isFranzGo reports whether the consumer uses the franz-go client.
+func (m *memberState) isFranzGo() bool { return m.config.Client == scenario.FranzGo }

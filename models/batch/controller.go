@@ -9,283 +9,282 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Control messages, in message.sub.
+// Subtypes of msgControl, stored in message.subtype.
 const (
 	controlRegister uint8 = iota + 1
 	controlHeartbeat
-	controlAlter
-	controlDirectory
+	controlAlterPartition
+	controlAssignDirectory
 )
 
-// A broker's channels to the controllers: each keeps its own address of the active
-// one (NodeToControllerChannelManagerImpl).
+// A broker's channels to the controllers. Each channel caches its own address of the active
+// controller (NodeToControllerChannelManagerImpl).
 const (
-	beatChannel = iota
-	alterChannel
-	channels
+	heartbeatChannel = iota
+	alterPartitionChannel
+	controllerChannelCount
 )
 
-// Codes of control replies.
+// Error codes in a controller's response.
 const (
 	controlOK uint8 = iota
 	controlNotController
-	controlRefused
+	controlRejected
 )
 
-// Figures of the control plane.
+// Timing constants of the control plane.
 const (
-	// controllerRetry is how long a broker waits before it looks for the active
-	// controller again (NodeToControllerRequestThread, 100 ms).
-	controllerRetry = 100 * time.Millisecond
-	// registerRetry is the wait after a refused registration
-	// (BrokerLifecycleManager, the heartbeat interval).
-	startingBeat = 10 * time.Millisecond
-	// perPartition is what applying one changed partition costs a broker:
-	// 20 ms for 6,667 topics after KAFKA-14735 (apache/kafka PR 13280).
-	perPartition = 3 * time.Microsecond
-	// metadataFetchTimeout is controller.quorum.fetch.timeout.ms: after it a cut
-	// broker begins to look for another way to the metadata.
-	connectSetup    = 10 * time.Second // socket.connection.setup.timeout.ms of brokers, ±20 %
-	connectSetupMax = 30 * time.Second // socket.connection.setup.timeout.max.ms
+	// controllerLookupBackoff is how long a broker waits before it looks up the active controller
+	// again (NodeToControllerRequestThread, 100 ms).
+	controllerLookupBackoff = 100 * time.Millisecond
+	// startupHeartbeatInterval is the interval between the heartbeats of a starting broker until it
+	// has caught up with the metadata (BrokerLifecycleManager).
+	startupHeartbeatInterval = 10 * time.Millisecond
+	// applyTimePerPartition is the time that a broker takes to apply one changed partition: 20 ms
+	// for 6,667 topics after KAFKA-14735 (apache/kafka PR 13280).
+	applyTimePerPartition     = 3 * time.Microsecond
+	connectionSetupTimeout    = 10 * time.Second // a broker's socket.connection.setup.timeout.ms, before ±20 % jitter
+	maxConnectionSetupTimeout = 30 * time.Second // socket.connection.setup.timeout.max.ms
 )
 
-// A flush is one append to the metadata log: changes [low, high) of the log.
-type flush struct {
-	low, high int
-	offset    int64
-	brokers   bool // some of them are of brokers
+// A metadataBatch is one append to the metadata log. It consists of the changes in the range [low,
+// high).
+type metadataBatch struct {
+	low, high        int
+	offset           int64
+	hasBrokerChanges bool // at least one change concerns a broker
 }
 
-// control is the controller quorum and the metadata log.
-type control struct {
-	machine *controller.Controller
-	quorum  *controller.Quorum
-	active  nodeID // node of the active controller, or -1
-	term    int64
+// A controlPlane holds the controller quorum, the metadata log and the committed metadata image.
+type controlPlane struct {
+	stateMachine *controller.Controller
+	quorum       *controller.Quorum
+	active       nodeID // node of the active controller, or -1
+	term         int64
 
-	log         []kafka.Change // everything written
-	committed   int            // changes committed
-	offset      int64          // metadata offset committed
-	commitDelay time.Duration  // after the append linger: syncs, and the way to a majority
-	work        time.Duration  // processor time of a request, at both ends
-	flushes     []flush
-	lingers     sim.Time // until when records join the last one
-	flushesDone int      // committed ones
-	waiting     []waitingReply
-	image       []kafka.PartitionState // committed
-	minISR      []int                  // min.insync.replicas by topic, committed
-	peers       []peerView             // committed
+	log              []kafka.Change // all changes written, whether committed or not
+	committedCount   int            // number of committed changes in log
+	committedOffset  int64          // offset of the last committed metadata record
+	commitDelay      time.Duration  // time to sync and replicate a batch after the append linger
+	requestCPUTime   time.Duration  // CPU time of one request, summed over broker and controller
+	batches          []metadataBatch
+	lingerUntil      sim.Time // new records join the last batch until this time
+	committedBatches int      // number of committed metadata batches
+	deferredReplies  []deferredReply
+	image            []kafka.PartitionState // committed state of each partition
+	minISR           []int                  // committed min.insync.replicas of each topic
+	brokers          []brokerRegistration   // committed registration of each broker
 }
 
-// A waitingReply is a controller's answer that waits for its records' commit.
-type waitingReply struct {
-	message msgID
-	needs   int // changes that must be committed
+// A deferredReply is a controller response that is held until the preceding metadata records are
+// committed.
+type deferredReply struct {
+	message       msgID
+	requiredCount int // number of changes that must be committed first
 }
 
-// writeControl takes what the controller's machine wrote on an input: it is
-// committed after the append linger and the sync of a majority, and a reply to it
-// waits for that; one without records of its own waits for those before it
-// (QuorumController, deferredEventQueue). Records join the linger of those before them
-// (BatchAccumulator).
-func (s *servers) writeControl(now sim.Time, reply msgID) {
-	c := &s.cluster.control
-	if len(s.changes) > 0 {
-		if now >= c.lingers || c.flushesDone == len(c.flushes) {
-			c.lingers = now.Add(s.plan.cluster.Config.QuorumAppendLinger)
-			s.engine.Schedule(c.lingers.Add(c.commitDelay), evMetaCommit, max(c.active, 0), int64(len(c.flushes)))
-			c.flushes = append(c.flushes, flush{low: len(c.log)})
+// appendMetadata appends the controller's pending changes to the metadata log. They are committed
+// after the append linger and a sync by a majority of voters. If reply is a message, it is sent
+// once all changes so far are committed, even if it caused none itself (QuorumController,
+// deferredEventQueue). New records join a batch that is still lingering (BatchAccumulator).
+func (s *servers) appendMetadata(now sim.Time, reply msgID) {
+	c := &s.cluster.controlPlane
+	if len(s.pendingChanges) > 0 {
+		if now >= c.lingerUntil || c.committedBatches == len(c.batches) {
+			c.lingerUntil = now.Add(s.topology.cluster.Config.QuorumAppendLinger)
+			s.engine.Schedule(c.lingerUntil.Add(c.commitDelay), evMetadataCommit, max(c.active, 0), int64(len(c.batches)))
+			c.batches = append(c.batches, metadataBatch{low: len(c.log)})
 		}
-		f := &c.flushes[len(c.flushes)-1]
-		f.brokers = f.brokers || slices.ContainsFunc(s.changes, ofBroker)
-		c.log = append(c.log, s.changes...)
-		s.changes = s.changes[:0]
-		f.high, f.offset = len(c.log), c.machine.MetadataOffset()
+		f := &c.batches[len(c.batches)-1]
+		f.hasBrokerChanges = f.hasBrokerChanges || slices.ContainsFunc(s.pendingChanges, isBrokerChange)
+		c.log = append(c.log, s.pendingChanges...)
+		s.pendingChanges = s.pendingChanges[:0]
+		f.high, f.offset = len(c.log), c.stateMachine.MetadataOffset()
 	}
 	switch {
 	case reply == noMessage:
-	case c.committed < len(c.log):
-		c.waiting = append(c.waiting, waitingReply{reply, len(c.log)})
+	case c.committedCount < len(c.log):
+		c.deferredReplies = append(c.deferredReplies, deferredReply{reply, len(c.log)})
 	default:
-		s.sendControl(now, reply)
+		s.sendControlReply(now, reply)
 	}
 }
 
-// drawCommitDelay draws how long the controllers of this replication take to commit
-// what the active one has appended: it syncs its log, and with more than one voter
-// so does another, which is told and answers (raft/.../KafkaRaftClient.java). One
-// draw a replication keeps commits in order and independent of each other. The first of
-// the voters is active.
+// drawCommitDelay draws the time that the quorum takes to commit an appended batch. The active
+// controller, voters[0], syncs its log, and if there are other voters, one of them fetches the
+// batch, syncs it and responds (raft/.../KafkaRaftClient.java). Drawing once per replication keeps
+// commits in order and independent of each other.
 func (s *servers) drawCommitDelay(voters []kafka.BrokerID) time.Duration {
-	law := s.plan.cluster.Brokers[0].Hardware.Fsync
-	delay := s.quorumStream.LognormalDuration(law.Median, law.P99)
+	latency := s.topology.cluster.Brokers[0].Hardware.Fsync
+	delay := s.quorumStream.LognormalDuration(latency.Median, latency.P99)
 	if len(voters) > 1 {
 		a, b := nodeID(voters[0]), nodeID(voters[1])
-		delay += s.net.delayBetween(a, b, int32(a)) + s.quorumStream.LognormalDuration(law.Median, law.P99) + s.net.delayBetween(b, a, int32(a))
+		delay += s.net.drawOneWayDelay(a, b, int32(a)) + s.quorumStream.LognormalDuration(latency.Median, latency.P99) + s.net.drawOneWayDelay(b, a, int32(a))
 	}
 	return delay
 }
 
-// onMetaCommit makes a flush known: to those who wait for an answer, and to every
-// broker's metadata fetch.
-func (s *servers) onMetaCommit(now sim.Time, number int64) {
-	c := &s.cluster.control
-	f := c.flushes[number]
-	if f.high <= c.committed || c.active < 0 {
-		return // it is done, or whoever becomes active will do it
+// onMetadataCommit commits a metadata batch, publishes it to the brokers and sends the responses
+// that were waiting for it.
+func (s *servers) onMetadataCommit(now sim.Time, batchIndex int64) {
+	c := &s.cluster.controlPlane
+	f := c.batches[batchIndex]
+	if f.high <= c.committedCount || c.active < 0 {
+		return // already committed, or left to the next active controller
 	}
-	s.commitTo(now, int(number))
-	kept := c.waiting[:0]
-	for _, r := range c.waiting {
-		if r.needs <= c.committed {
-			s.sendControl(now, r.message)
+	s.commitBatchesThrough(now, int(batchIndex))
+	kept := c.deferredReplies[:0]
+	for _, r := range c.deferredReplies {
+		if r.requiredCount <= c.committedCount {
+			s.sendControlReply(now, r.message)
 		} else {
 			kept = append(kept, r)
 		}
 	}
-	c.waiting = kept
+	c.deferredReplies = kept
 }
 
-// commitTo commits every flush up to number.
-func (s *servers) commitTo(now sim.Time, number int) {
-	c := &s.cluster.control
-	for ; c.flushesDone <= number; c.flushesDone++ {
-		f := &c.flushes[c.flushesDone]
+// commitBatchesThrough commits and publishes all metadata batches up to and including batchIndex.
+func (s *servers) commitBatchesThrough(now sim.Time, batchIndex int) {
+	c := &s.cluster.controlPlane
+	for ; c.committedBatches <= batchIndex; c.committedBatches++ {
+		f := &c.batches[c.committedBatches]
 		for i := f.low; i < f.high; i++ {
 			s.commitChange(now, &c.log[i])
 		}
-		c.committed = f.high
-		c.offset = f.offset
+		c.committedCount = f.high
+		c.committedOffset = f.offset
 		for b := range s.net.brokers {
-			s.publish(now, nodeID(b), c.flushesDone)
+			s.publishMetadata(now, nodeID(b), c.committedBatches)
 		}
 	}
 }
 
-// commitChange puts one record into the committed image.
+// commitChange applies one metadata record to the committed image.
 func (s *servers) commitChange(now sim.Time, change *kafka.Change) {
-	c := &s.cluster.control
+	c := &s.cluster.controlPlane
 	switch change.Kind {
 	case kafka.PartitionChanged:
 		before := c.image[change.Partition]
 		c.image[change.Partition] = change.State
-		s.cluster.noteCommitted(now, change, &before)
+		s.cluster.trackPartitionChange(now, change, &before)
 	case kafka.MinISRChanged:
-		topic := s.plan.partitions[change.Partition].topic
+		topic := s.topology.partitions[change.Partition].topic
 		c.minISR[topic] = change.MinISR
-		for p := range s.plan.topics[topic].count {
-			s.cluster.reassess(now, change.Partition+kafka.PartitionID(p))
+		for p := range s.topology.topics[topic].partitionCount {
+			s.cluster.updateAvailability(now, change.Partition+kafka.PartitionID(p))
 		}
 	case kafka.BrokerRegistered, kafka.BrokerFenced, kafka.BrokerUnfenced, kafka.BrokerInControlledShutdown:
-		applyPeer(&c.peers[change.Broker-1], change)
-		s.tellChange(now, change, nil)
+		applyBrokerChange(&c.brokers[change.Broker-1], change)
+		s.recordMetadataChange(now, change, nil)
 	}
 }
 
-// applyPeer is a broker record taken over by somebody's view.
-func applyPeer(peer *peerView, change *kafka.Change) {
+// applyBrokerChange applies a broker's metadata record to a view of its registration.
+func applyBrokerChange(peer *brokerRegistration, change *kafka.Change) {
 	switch change.Kind {
 	case kafka.BrokerRegistered:
-		*peer = peerView{epoch: change.Epoch, fenced: true}
+		*peer = brokerRegistration{epoch: change.Epoch, fenced: true}
 	case kafka.BrokerFenced:
 		peer.fenced = true
 	case kafka.BrokerUnfenced:
 		peer.fenced = false
 	case kafka.BrokerInControlledShutdown:
-		peer.stopping = true
+		peer.inControlledShutdown = true
 	case kafka.PartitionChanged, kafka.MinISRChanged:
 	}
 }
 
-// ofBroker says whether a record is about a broker, and not about a topic or its partitions.
-func ofBroker(change kafka.Change) bool {
+// isBrokerChange reports whether a metadata record concerns a broker rather than a topic or
+// partition.
+func isBrokerChange(change kafka.Change) bool {
 	return change.Kind != kafka.PartitionChanged && change.Kind != kafka.MinISRChanged
 }
 
-// onControl is a controller taking a broker's request.
-func (s *servers) onControl(now sim.Time, id msgID) {
-	c := &s.cluster.control
+// onControlRequest handles a broker's request on a controller.
+func (s *servers) onControlRequest(now sim.Time, id msgID) {
+	c := &s.cluster.controlPlane
 	m := &s.net.messages[id]
-	if br := &s.net.brokers[m.from]; (m.sub == controlRegister || m.sub == controlHeartbeat) &&
-		m.fromInc == s.net.incarnation(m.from) && m.number != int64(br.beat) {
-		s.net.free(id) // its sender gave it up and closed the connection that it came on
+	if br := &s.net.brokers[m.from]; (m.subtype == controlRegister || m.subtype == controlHeartbeat) &&
+		m.fromIncarnation == s.net.incarnationOf(m.from) && m.requestNumber != int64(br.heartbeatNumber) {
+		s.net.freeMessage(id) // the broker abandoned the request and closed its connection
 		return
 	}
 	if m.to != c.active {
-		m.code = controlNotController
-		s.sendControl(now, id)
+		m.errorCode = controlNotController
+		s.sendControlReply(now, id)
 		return
 	}
-	m.code = controlOK
+	m.errorCode = controlOK
 	broker := kafka.BrokerID(m.from + 1)
-	switch m.sub {
+	switch m.subtype {
 	case controlRegister:
-		s.tellBeat(now, m.from)
+		s.recordHeartbeat(now, m.from)
 		br := &s.net.brokers[m.from]
-		result, changes := c.machine.Register(now, controller.RegisterRequest{
-			Broker: broker, Incarnation: int32(m.fromInc), Clean: br.proof.there, PreviousEpoch: br.proof.epoch, EmptyDirectory: br.wiped,
-		}, s.changes[:0])
-		s.changes = changes
-		m.epoch = result.Epoch
-		if result.Refused {
-			m.code = controlRefused
+		result, changes := c.stateMachine.Register(now, controller.RegisterRequest{
+			Broker: broker, Incarnation: int32(m.fromIncarnation), CleanShutdown: br.shutdownFileAtStart.exists, PreviousEpoch: br.shutdownFileAtStart.epoch, EmptyDirectory: br.diskWiped,
+		}, s.pendingChanges[:0])
+		s.pendingChanges = changes
+		m.brokerEpoch = result.Epoch
+		if result.Rejected {
+			m.errorCode = controlRejected
 		}
 	case controlHeartbeat:
-		s.tellBeat(now, m.from)
-		result, changes := c.machine.Heartbeat(now, controller.HeartbeatRequest{
-			Broker: broker, Epoch: m.epoch, MetadataOffset: m.metadata,
-			WantFence: m.beat&wantFence != 0, WantShutdown: m.beat&wantShutdown != 0,
-		}, s.changes[:0])
-		s.changes = changes
-		m.beat = beatAnswer(result)
-	case controlDirectory:
-		_, changes := c.machine.AssignDirectory(broker, m.epoch, s.changes[:0])
-		s.changes = changes
-	case controlAlter:
-		s.changes = s.changes[:0]
+		s.recordHeartbeat(now, m.from)
+		result, changes := c.stateMachine.Heartbeat(now, controller.HeartbeatRequest{
+			Broker: broker, Epoch: m.brokerEpoch, MetadataOffset: m.metadataOffset,
+			WantFence: m.heartbeatFlags&flagWantFence != 0, WantShutdown: m.heartbeatFlags&flagWantShutdown != 0,
+		}, s.pendingChanges[:0])
+		s.pendingChanges = changes
+		m.heartbeatFlags = heartbeatResponseFlags(result)
+	case controlAssignDirectory:
+		_, changes := c.stateMachine.AssignDirectory(broker, m.brokerEpoch, s.pendingChanges[:0])
+		s.pendingChanges = changes
+	case controlAlterPartition:
+		s.pendingChanges = s.pendingChanges[:0]
 		for i := range m.parts {
-			s.alterPart(m, &m.parts[i], broker)
+			s.alterPartition(m, &m.parts[i], broker)
 		}
 	}
-	s.writeControl(now, id)
+	s.appendMetadata(now, id)
 }
 
-// alterPart is one partition of an AlterPartition request: from and to come in as
-// the new ISR and the partition epoch, and go out as the committed ones.
-func (s *servers) alterPart(m *message, p *part, broker kafka.BrokerID) {
-	c := &s.cluster.control
-	s.epochs = s.epochs[:0]
-	for _, e := range m.entries[p.low:p.high] {
-		s.epochs = append(s.epochs, kafka.BrokerEpoch(e.base))
+// alterPartition handles one partition of an AlterPartition request. p.from and p.to carry the
+// proposed ISR and partition epoch in the request, and the resulting ones in the response.
+func (s *servers) alterPartition(m *message, p *partitionData, broker kafka.BrokerID) {
+	c := &s.cluster.controlPlane
+	s.memberEpochs = s.memberEpochs[:0]
+	for _, e := range m.entries[p.firstEntry:p.endEntry] {
+		s.memberEpochs = append(s.memberEpochs, kafka.BrokerEpoch(e.baseOffset))
 	}
-	result, changes := c.machine.AlterPartition(controller.AlterRequest{
-		Broker: broker, BrokerEpoch: m.epoch, Partition: p.partition,
+	result, changes := c.stateMachine.AlterPartition(controller.AlterRequest{
+		Broker: broker, BrokerEpoch: m.brokerEpoch, Partition: p.partition,
 		LeaderEpoch: p.lastEpoch, PartitionEpoch: kafka.PartitionEpoch(p.to), NewISR: kafka.ReplicaSet(p.from),
-		MemberEpochs: s.epochs, // Recovering is false: a leader's first request clears the mark
-	}, s.changes)
-	s.changes = changes
-	p.code = uint8(result.Error)
+		MemberEpochs: s.memberEpochs, // Recovering stays false: a leader's first request clears the recovery state
+	}, s.pendingChanges)
+	s.pendingChanges = changes
+	p.errorCode = uint8(result.Error)
 	if result.Error == controller.AlterOK {
 		p.from, p.to = kafka.Offset(result.State.ISR), kafka.Offset(result.State.PartitionEpoch)
 	}
 }
 
-// Bits of a heartbeat and of its answer.
+// Flags of a broker heartbeat and its response, stored in message.heartbeatFlags.
 const (
-	wantFence uint8 = 1 << iota
-	wantShutdown
-	isFenced
-	isCaughtUp
-	shouldShutdown
-	staleEpoch
+	flagWantFence uint8 = 1 << iota
+	flagWantShutdown
+	flagFenced
+	flagCaughtUp
+	flagShouldShutdown
+	flagStaleEpoch
 )
 
-func beatAnswer(r controller.HeartbeatResult) uint8 {
+func heartbeatResponseFlags(r controller.HeartbeatResult) uint8 {
 	bits := uint8(0)
 	for _, f := range []struct {
 		set bool
 		bit uint8
-	}{{r.Fenced, isFenced}, {r.CaughtUp, isCaughtUp}, {r.ShouldShutdown, shouldShutdown}, {r.StaleEpoch, staleEpoch}} {
+	}{{r.Fenced, flagFenced}, {r.CaughtUp, flagCaughtUp}, {r.ShouldShutdown, flagShouldShutdown}, {r.StaleEpoch, flagStaleEpoch}} {
 		if f.set {
 			bits |= f.bit
 		}
@@ -293,132 +292,132 @@ func beatAnswer(r controller.HeartbeatResult) uint8 {
 	return bits
 }
 
-// sendControl sends a controller's answer.
-func (s *servers) sendControl(now sim.Time, id msgID) {
-	s.net.reply(id, msgControlReply, 100, now.Add(s.cluster.control.work))
+// sendControlReply sends a controller's response to a broker.
+func (s *servers) sendControlReply(now sim.Time, id msgID) {
+	s.net.reply(id, msgControlReply, 100, now.Add(s.cluster.controlPlane.requestCPUTime))
 }
 
-// activate makes a node the active controller.
-func (s *servers) activate(now sim.Time, node nodeID) {
-	c := &s.cluster.control
+// activateController makes node the active controller.
+func (s *servers) activateController(now sim.Time, node nodeID) {
+	c := &s.cluster.controlPlane
 	c.active = node
 	c.term++
-	s.cluster.uncontrolled.note(now, false, s.cluster.lossSlack())
-	s.tellController(now)
-	c.machine.Activate(now)
-	// What the old leader had appended is in the log of the voter that won.
-	if len(c.flushes) > 0 {
-		s.commitTo(now, len(c.flushes)-1)
+	s.cluster.controllerOutage.update(now, false, s.cluster.maxFollowerLag())
+	s.recordActiveController(now)
+	c.stateMachine.Activate(now)
+	// The new leader's log contains everything that the old leader had appended.
+	if len(c.batches) > 0 {
+		s.commitBatchesThrough(now, len(c.batches)-1)
 	}
-	s.scheduleControlTasks(now.Add(activationTime))
+	s.scheduleControllerTasks(now.Add(controllerActivationTime))
 }
 
-// activationTime is from the moment at which a new controller gives every broker a
-// session to that at which it has completed its activation and its tasks begin
-// (QuorumController.claim, CompleteActivationEvent). How long hardly matters; that it
-// is not 0 does: the eighth check for silent brokers, after eight eighths of a session,
-// finds a broker that has said nothing since.
-const activationTime = time.Millisecond
+// controllerActivationTime is the time from when a new controller grants every broker a session
+// until its periodic tasks start (QuorumController.claim, CompleteActivationEvent). The exact value
+// hardly matters, but it must be positive so that the eighth stale broker check, one full session
+// later, finds a silent broker's session expired.
+const controllerActivationTime = time.Millisecond
 
-// scheduleControlTasks starts the active controller's rasters. All begin a period
-// after its activation (QuorumController, PeriodicTask).
-func (s *servers) scheduleControlTasks(now sim.Time) {
-	config := &s.plan.cluster.Config
-	c := &s.cluster.control
-	s.engine.Schedule(now.Add(controller.StaleCheckPeriod(config.SessionTimeout)), evStaleCheck, c.active, c.term)
+// scheduleControllerTasks schedules the active controller's periodic tasks. Each first runs one
+// period after activation (QuorumController, PeriodicTask).
+func (s *servers) scheduleControllerTasks(now sim.Time) {
+	config := &s.topology.cluster.Config
+	c := &s.cluster.controlPlane
+	s.engine.Schedule(now.Add(controller.StaleCheckPeriod(config.SessionTimeout)), evStaleBrokerCheck, c.active, c.term)
 	if config.AutoLeaderRebalance {
-		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferred, c.active, c.term)
+		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.active, c.term)
 	}
-	s.engine.Schedule(now.Add(config.UncleanElectionInterval), evUnclean, c.active, c.term)
+	s.engine.Schedule(now.Add(config.UncleanElectionInterval), evUncleanElection, c.active, c.term)
 }
 
-// onStaleCheck fences at most one broker whose session is over.
-func (s *servers) onStaleCheck(now sim.Time, term int64) {
-	c := &s.cluster.control
+// onStaleBrokerCheck fences at most one broker whose session has expired.
+func (s *servers) onStaleBrokerCheck(now sim.Time, term int64) {
+	c := &s.cluster.controlPlane
 	if term != c.term || c.active < 0 {
 		return
 	}
-	fenced, changes := c.machine.FenceStale(now, s.changes[:0])
-	s.changes = changes
+	fenced, changes := c.stateMachine.FenceStale(now, s.pendingChanges[:0])
+	s.pendingChanges = changes
 	if fenced != kafka.NoBroker {
-		s.cluster.observed.fencings++
-		s.tellFenced(now, fenced)
+		s.cluster.metrics.fencingCount++
+		s.recordFencing(now, fenced)
 	}
-	s.writeControl(now, noMessage)
-	next := controller.StaleCheckPeriod(s.plan.cluster.Config.SessionTimeout)
+	s.appendMetadata(now, noMessage)
+	next := controller.StaleCheckPeriod(s.topology.cluster.Config.SessionTimeout)
 	if fenced != kafka.NoBroker {
 		next = controller.TaskRepeatDelay
 	}
-	s.engine.Schedule(now.Add(next), evStaleCheck, c.active, term)
+	s.engine.Schedule(now.Add(next), evStaleBrokerCheck, c.active, term)
 }
 
-// onElectionTask runs the preferred-leader or the unclean-election task.
+// onElectionTask runs the controller's periodic task for preferred or unclean leader elections.
 func (s *servers) onElectionTask(now sim.Time, kind sim.Kind, term int64) {
-	c := &s.cluster.control
+	c := &s.cluster.controlPlane
 	if term != c.term || c.active < 0 {
 		return
 	}
 	var more bool
-	period := s.plan.cluster.Config.UncleanElectionInterval
-	if kind == evPreferred {
-		more, s.changes = c.machine.ElectPreferred(s.changes[:0])
-		period = s.plan.cluster.Config.LeaderImbalanceInterval
+	period := s.topology.cluster.Config.UncleanElectionInterval
+	if kind == evPreferredElection {
+		more, s.pendingChanges = c.stateMachine.ElectPreferred(s.pendingChanges[:0])
+		period = s.topology.cluster.Config.LeaderImbalanceInterval
 	} else {
-		more, s.changes = c.machine.ElectUnclean(s.changes[:0])
+		more, s.pendingChanges = c.stateMachine.ElectUnclean(s.pendingChanges[:0])
 	}
-	s.writeControl(now, noMessage)
+	s.appendMetadata(now, noMessage)
 	if more {
 		period = controller.TaskRepeatDelay
 	}
 	s.engine.Schedule(now.Add(period), kind, c.active, term)
 }
 
-// quorumEffect acts on what a change of the voters did.
-func (s *servers) quorumEffect(now sim.Time, e controller.QuorumEffect) {
-	c := &s.cluster.control
+// applyQuorumEffect updates the active controller after a voter has gone down or come back.
+func (s *servers) applyQuorumEffect(now sim.Time, e controller.QuorumEffect) {
+	c := &s.cluster.controlPlane
 	switch e.Change {
 	case controller.QuorumElecting:
-		s.deactivate()
-		s.engine.Schedule(max(now, e.At), evQuorum, sim.Entity(e.Voter), int64(e.At))
+		s.deactivateController()
+		s.engine.Schedule(max(now, e.At), evQuorumElection, sim.Entity(e.Voter), int64(e.At))
 	case controller.QuorumLost:
-		s.deactivate()
+		s.deactivateController()
 	case controller.QuorumResumed:
 		c.active = nodeID(e.Voter)
 		c.term++
-		s.cluster.uncontrolled.note(now, false, s.cluster.lossSlack())
-		s.tellController(now)
-		// What it had gathered or appended goes on.
-		if c.flushesDone < len(c.flushes) {
-			s.engine.Schedule(now.Add(c.commitDelay), evMetaCommit, c.active, int64(len(c.flushes)-1))
+		s.cluster.controllerOutage.update(now, false, s.cluster.maxFollowerLag())
+		s.recordActiveController(now)
+		// Batches that the controller had accumulated or appended are still committed.
+		if c.committedBatches < len(c.batches) {
+			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.active, int64(len(c.batches)-1))
 		}
-		s.scheduleControlTasks(now)
-	case controller.QuorumKept:
+		s.scheduleControllerTasks(now)
+	case controller.QuorumUnchanged:
 	}
 }
 
-// deactivate leaves the cluster without an active controller: answers that wait
-// for a commit never come.
-func (s *servers) deactivate() {
-	c := &s.cluster.control
+// deactivateController leaves the cluster without an active controller. Responses that were waiting
+// for a commit are lost.
+func (s *servers) deactivateController() {
+	c := &s.cluster.controlPlane
 	c.active = -1
 	c.term++
-	s.cluster.uncontrolled.note(s.engine.Now(), true, s.cluster.lossSlack())
-	s.tellController(s.engine.Now())
-	for _, r := range c.waiting {
-		s.controlLost(r.message)
+	s.cluster.controllerOutage.update(s.engine.Now(), true, s.cluster.maxFollowerLag())
+	s.recordActiveController(s.engine.Now())
+	for _, r := range c.deferredReplies {
+		s.onControllerRequestLost(r.message)
 	}
-	c.waiting = c.waiting[:0]
+	c.deferredReplies = c.deferredReplies[:0]
 }
 
-// onQuorum is the end of an election.
-func (s *servers) onQuorum(now sim.Time) {
-	if voter, elected := s.cluster.control.quorum.Elected(now); elected {
-		s.activate(now, nodeID(voter))
+// onQuorumElection activates the winner of a controller election, if the election has completed.
+func (s *servers) onQuorumElection(now sim.Time) {
+	if voter, elected := s.cluster.controlPlane.quorum.CompleteElection(now); elected {
+		s.activateController(now, nodeID(voter))
 	}
 }
 
-// drawQuorum takes the draws that a change of the voters may use.
-func (s *servers) drawQuorum() *controller.QuorumDraws {
+// drawQuorumTimings draws the random values that the quorum model may need when a voter goes down
+// or comes back.
+func (s *servers) drawQuorumTimings() *controller.QuorumDraws {
 	stream := &s.quorumStream
 	d := &s.quorumDraws
 	d.FetchAge = stream.Float64()
@@ -428,33 +427,33 @@ func (s *servers) drawQuorum() *controller.QuorumDraws {
 	for i := range d.Retry {
 		d.Retry[i] = stream.Float64()
 	}
-	d.Phase, d.Work = stream.Float64(), stream.Float64()
+	d.Phase, d.Activation = stream.Float64(), stream.Float64()
 	return d
 }
 
-// resetControl makes the controllers and the metadata as after the creation of
-// all topics.
-func (s *servers) resetControl() {
-	p := s.plan
+// resetControlPlane initializes the controllers and the metadata to the state just after all topics
+// were created.
+func (s *servers) resetControlPlane() {
+	p := s.topology
 	infos := make([]controller.PartitionInfo, 0, len(p.partitions))
 	for i := range p.partitions {
 		t := &p.topics[p.partitions[i].topic]
 		infos = append(infos, controller.PartitionInfo{
-			Replicas: s.cluster.assigned[i], Later: len(s.cluster.assigned[i]) - t.rf, MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,
+			Replicas: s.cluster.assignments[i], AbsentCount: len(s.cluster.assignments[i]) - t.replicationFactor, MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,
 		})
 	}
 	for i := range p.topics {
 		s.topicConfig = append(s.topicConfig, p.topics[i].config)
-		s.cluster.control.minISR = append(s.cluster.control.minISR, p.topics[i].config.MinInsyncReplicas)
+		s.cluster.controlPlane.minISR = append(s.cluster.controlPlane.minISR, p.topics[i].config.MinInsyncReplicas)
 	}
-	for range p.brokers {
-		s.cluster.minISR = append(s.cluster.minISR, s.cluster.control.minISR...)
+	for range p.brokerCount {
+		s.cluster.minISR = append(s.cluster.minISR, s.cluster.controlPlane.minISR...)
 	}
-	c := &s.cluster.control
-	c.machine = controller.New(controller.Config{
+	c := &s.cluster.controlPlane
+	c.stateMachine = controller.New(controller.Config{
 		SessionTimeout: p.cluster.Config.SessionTimeout, ELR: p.cluster.ELR, Version: p.cluster.Version,
-	}, p.brokers, infos)
-	voters := s.firstVoters()
+	}, p.brokerCount, infos)
+	voters := s.initialVoters()
 	quorum := controller.DefaultQuorumConfig()
 	quorum.FetchTimeout = p.cluster.Config.QuorumFetchTimeout
 	quorum.ElectionTimeout = p.cluster.Config.QuorumElectionTimeout
@@ -462,12 +461,12 @@ func (s *servers) resetControl() {
 	c.active = nodeID(voters[0])
 	c.commitDelay = s.drawCommitDelay(voters)
 	h := p.cluster.Brokers[0].Hardware
-	c.work = 2*h.CPUPerRequest + 2*h.Wakeup.Median
-	c.offset = c.machine.MetadataOffset()
+	c.requestCPUTime = 2*h.CPUPerRequest + 2*h.Wakeup.Median
+	c.committedOffset = c.stateMachine.MetadataOffset()
 	for i := range p.partitions {
-		c.image = append(c.image, c.machine.Partition(kafka.PartitionID(i)))
+		c.image = append(c.image, c.stateMachine.Partition(kafka.PartitionID(i)))
 	}
-	for b := range p.brokers {
-		c.peers = append(c.peers, peerView{epoch: c.machine.Broker(kafka.BrokerID(b + 1)).Epoch})
+	for b := range p.brokerCount {
+		c.brokers = append(c.brokers, brokerRegistration{epoch: c.stateMachine.Broker(kafka.BrokerID(b + 1)).Epoch})
 	}
 }

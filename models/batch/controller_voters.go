@@ -11,17 +11,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// voteShare is after which share of a clean start a controller takes part in elections.
-// KafkaRaftServer.startup starts the controller with its raft client first, and in
-// combined mode the broker after it, which registers at registerShare. That it is half
-// of the start is a judgement.
-const voteShare = 1.0 / 2
+// votingStartFraction is the fraction of a clean startup after which a controller takes part in
+// elections. KafkaRaftServer.startup starts the controller and its raft client first, and in
+// combined mode then starts the broker, which registers at registerFraction. One half is an
+// estimate.
+const votingStartFraction = 1.0 / 2
 
-// firstVoters are the controllers, beginning with the one that is active when a
-// replication begins. Which one won the last election of a cluster is chance: each as
-// often as the others.
-func (s *servers) firstVoters() []kafka.BrokerID {
-	n := len(s.plan.voters)
+// initialVoters returns the controllers, starting with the one that is active at the start of a
+// replication. The active controller is chosen uniformly at random.
+func (s *servers) initialVoters() []kafka.BrokerID {
+	n := len(s.topology.voters)
 	first := 0
 	if n > 1 {
 		stream := rng.New(s.seed, "controllers", "first leader")
@@ -29,52 +28,52 @@ func (s *servers) firstVoters() []kafka.BrokerID {
 	}
 	voters := make([]kafka.BrokerID, 0, n)
 	for i := range n {
-		voters = append(voters, kafka.BrokerID(s.plan.voters[(first+i)%n]))
+		voters = append(voters, kafka.BrokerID(s.topology.voters[(first+i)%n]))
 	}
 	return voters
 }
 
-// noteQuorumGone warns of a lost rack that took the majority of the dedicated controllers
-// along: nothing is elected until they are back.
-func (s *servers) noteQuorumGone(f *scenario.Fault) {
-	if f.Kind != scenario.RackLoss || s.plan.combined {
+// warnIfQuorumLost warns if a rack loss has taken down a majority of the dedicated controllers,
+// which prevents all elections until they return.
+func (s *servers) warnIfQuorumLost(f *scenario.Fault) {
+	if f.Kind != scenario.RackLoss || s.topology.combinedMode {
 		return
 	}
 	up := 0
-	for _, v := range s.plan.voters {
+	for _, v := range s.topology.voters {
 		if s.net.processes[v].up {
 			up++
 		}
 	}
-	if 2*up <= len(s.plan.voters) {
+	if 2*up <= len(s.topology.voters) {
 		s.warn(fmt.Sprintf("rack_loss (line %d) left %d of %d controllers: no leader is elected until a majority is back",
-			f.Line, up, len(s.plan.voters)))
+			f.Line, up, len(s.topology.voters)))
 	}
 }
 
-// voterDown takes a combined node's or a dedicated controller's vote away.
-func (s *servers) voterDown(now sim.Time, node nodeID, how controller.Departure) {
+// onVoterDown removes a node's controller from the quorum, if the node has one.
+func (s *servers) onVoterDown(now sim.Time, node nodeID, departure controller.VoterDownCause) {
 	if !s.isVoter(node) {
 		return
 	}
-	s.quorumEffect(now, s.cluster.control.quorum.VoterDown(now, kafka.BrokerID(node), how, s.drawQuorum()))
-	if s.cluster.control.active == node {
-		s.deactivate()
+	s.applyQuorumEffect(now, s.cluster.controlPlane.quorum.VoterDown(now, kafka.BrokerID(node), departure, s.drawQuorumTimings()))
+	if s.cluster.controlPlane.active == node {
+		s.deactivateController()
 	}
 }
 
-// voterUp gives it back, unless its process is still starting.
-func (s *servers) voterUp(now sim.Time, node nodeID) {
-	if s.isVoter(node) && s.net.processes[node].votes {
-		s.quorumEffect(now, s.cluster.control.quorum.VoterUp(now, kafka.BrokerID(node), s.drawQuorum()))
+// onVoterUp returns a node's controller to the quorum, unless it is still starting.
+func (s *servers) onVoterUp(now sim.Time, node nodeID) {
+	if s.isVoter(node) && s.net.processes[node].voting {
+		s.applyQuorumEffect(now, s.cluster.controlPlane.quorum.VoterUp(now, kafka.BrokerID(node), s.drawQuorumTimings()))
 	}
 }
 
-func (s *servers) isVoter(node nodeID) bool { return s.voterOf(node) >= 0 }
+func (s *servers) isVoter(node nodeID) bool { return s.voterIndex(node) >= 0 }
 
-// voterOf is the index of a node among the voters, or -1.
-func (s *servers) voterOf(node nodeID) int {
-	for k, v := range s.plan.voters {
+// voterIndex returns the index of a node among the voters, or -1.
+func (s *servers) voterIndex(node nodeID) int {
+	for k, v := range s.topology.voters {
 		if nodeID(v) == node {
 			return k
 		}
@@ -82,35 +81,35 @@ func (s *servers) voterOf(node nodeID) int {
 	return -1
 }
 
-// startController starts a dedicated controller's process. It has few logs to load, and
-// its machine is like the first broker's.
+// startController starts the process of a dedicated controller. It has few logs to load, and is
+// assumed to have the same hardware as the first broker.
 func (s *servers) startController(now sim.Time, node nodeID) {
-	s.net.start(node)
-	inc := int64(s.net.processes[node].inc)
-	stream := rng.New(rng.Derive(s.seed, uint64(inc)), nameOf("server", int(node)+1), "start")
-	law := s.plan.cluster.Brokers[0].Hardware.CleanLoad
-	wait := time.Duration(voteShare * float64(stream.LognormalDuration(law.Median, law.P99)))
-	s.engine.Schedule(now.Add(wait), evVote, node, inc)
+	s.net.startProcess(node)
+	inc := int64(s.net.processes[node].incarnation)
+	stream := rng.New(rng.DeriveSeed(s.seed, uint64(inc)), entityName("server", int(node)+1), "start")
+	latency := s.topology.cluster.Brokers[0].Hardware.CleanLoad
+	wait := time.Duration(votingStartFraction * float64(stream.LognormalDuration(latency.Median, latency.P99)))
+	s.engine.Schedule(now.Add(wait), evBeginVoting, node, inc)
 }
 
-// beginVoting lets a controller that has started take part in elections, if it reaches a
-// majority.
+// beginVoting lets a controller that has started take part in elections, provided that it can reach
+// a majority of the voters.
 func (s *servers) beginVoting(now sim.Time, node nodeID) {
-	s.net.processes[node].votes = true
-	k := s.voterOf(node)
-	s.cluster.voterCut[k] = s.cutOff(k)
-	if !s.cluster.voterCut[k] {
-		s.voterUp(now, node)
+	s.net.processes[node].voting = true
+	k := s.voterIndex(node)
+	s.cluster.voterIsolated[k] = s.isVoterIsolated(k)
+	if !s.cluster.voterIsolated[k] {
+		s.onVoterUp(now, node)
 	}
 }
 
-// cutOff says whether a voter does not reach a majority of all, itself among them.
-func (s *servers) cutOff(k int) bool {
-	reach := 0
-	for _, other := range s.plan.voters {
-		if v := s.plan.voters[k]; v == other || s.net.reachable(nodeID(v), nodeID(other)) {
-			reach++
+// isVoterIsolated reports whether voter k cannot reach a majority of the voters, counting itself.
+func (s *servers) isVoterIsolated(k int) bool {
+	reachable := 0
+	for _, other := range s.topology.voters {
+		if v := s.topology.voters[k]; v == other || s.net.canReach(nodeID(v), nodeID(other)) {
+			reachable++
 		}
 	}
-	return reach <= len(s.plan.voters)/2
+	return reachable <= len(s.topology.voters)/2
 }

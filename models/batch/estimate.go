@@ -10,81 +10,86 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Events that the batch plane has for one batch of a producer with RF 3 and one
-// group, counted in a run of leader-crash-acks-1 at 2,000 records/s: 14.7 beside
-// the arrival of its records. Each follower and each group has its share.
+// Approximate event counts per producer batch. A run of leader-crash-acks-1 at 2,000 records/s,
+// with replication factor 3 and one group, has 14.7 events per batch in addition to the arrivals of
+// its records. Each follower and each group accounts for a share of them.
 const (
 	eventsPerBatch    = 4
 	eventsPerFollower = 4
-	eventsPerReader   = 3
-	// eventsPerFetch has a fetch that finds nothing.
-	eventsPerFetch = 4
-	// answeredAtOnce is when who does not wait for records asks again.
-	answeredAtOnce = time.Millisecond
-	// hasty is who waits for less than that before it asks for a leader again.
-	hasty = 10 * time.Millisecond
+	eventsPerGroup    = 3
+	// eventsPerEmptyFetch is the number of events for a fetch that returns no records.
+	eventsPerEmptyFetch = 4
+	// minRoundTrip is the assumed interval between the requests of a client that does not wait at
+	// all.
+	minRoundTrip = time.Millisecond
+	// shortRetryBackoff is the retry backoff below which a producer's retries dominate the event
+	// count.
+	shortRetryBackoff = 10 * time.Millisecond
 )
 
-// idleEvents are those of somebody who asks for records and gets none, in so many seconds.
-func idleEvents(seconds float64, least unit.Bytes, wait time.Duration) float64 {
-	if least == 0 {
+// idleFetchEvents estimates the events of a consumer or follower that fetches for the given number
+// of seconds without receiving records.
+func idleFetchEvents(seconds float64, minBytes unit.Bytes, wait time.Duration) float64 {
+	if minBytes == 0 {
 		wait = 0
 	}
-	return eventsPerFetch * seconds / max(wait, answeredAtOnce).Seconds()
+	return eventsPerEmptyFetch * seconds / max(wait, minRoundTrip).Seconds()
 }
 
-// retries are the events of a client that finds no leader: where it hardly waits they are most of what happens, and
-// after the load it goes on to ask, about once a second.
-func retries(c *scenario.ProducerConfig, seconds float64, drain time.Duration) float64 {
-	if c.RetryBackoff < hasty {
-		return eventsPerFetch * seconds / max(c.RetryBackoff, answeredAtOnce).Seconds()
+// retryEvents estimates the events of a producer that finds no leader. With a very short backoff,
+// retries make up most of the run. Otherwise, the estimate is one retry per second during the drain
+// period.
+func retryEvents(c *scenario.ProducerConfig, seconds float64, drain time.Duration) float64 {
+	if c.RetryBackoff < shortRetryBackoff {
+		return eventsPerEmptyFetch * seconds / max(c.RetryBackoff, minRoundTrip).Seconds()
 	}
-	return eventsPerFetch * drain.Seconds()
+	return eventsPerEmptyFetch * drain.Seconds()
 }
 
-// EstimateEvents is about how many events one replication of spec has in this
-// plane, within a factor of two for ordinary scenarios.
+// EstimateEvents returns the approximate number of events in one replication of spec in the batch
+// model. It is within a factor of two for ordinary scenarios.
 func EstimateEvents(spec *scenario.Spec) float64 {
-	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // something may wait to its end
+	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // the run may last until the end of the drain period
 	brokers := float64(len(spec.Clusters[0].Brokers))
 	config := &spec.Clusters[0].Config
 	fetchers := brokers * brokers * float64(config.ReplicaFetchers)
-	if spec.Clusters[0].Operator != nil { // no day can stand in, and its clusters are large: a fetcher without a replica does nothing
+	if spec.Clusters[0].Operator != nil { // these clusters are large and cannot use the flow model, so exclude fetchers without replicas
 		followers := len(spec.Groups) * config.OffsetsReplicationFactor
 		for i := range spec.Topics {
 			followers += spec.Topics[i].Partitions * (spec.Topics[i].ReplicationFactor - 1)
 		}
 		fetchers = min(fetchers, float64(followers))
 	}
-	events := fetchers * idleEvents(seconds, config.ReplicaFetchMinBytes, config.ReplicaFetchWaitMax)
-	readers := make([]int, len(spec.Topics))
+	events := fetchers * idleFetchEvents(seconds, config.ReplicaFetchMinBytes, config.ReplicaFetchWaitMax)
+	groupCounts := make([]int, len(spec.Topics))
 	for g := range spec.Groups {
 		partitions := 0
 		for _, t := range spec.Groups[g].Topics {
-			readers[t]++
+			groupCounts[t]++
 			partitions += spec.Topics[t].Partitions
 		}
-		asks := min(float64(partitions), float64(spec.Groups[g].MostMembers())*brokers)
-		events += asks * idleEvents(seconds, spec.Groups[g].Config.FetchMinBytes, spec.Groups[g].Config.FetchMaxWait)
+		fetchLoops := min(float64(partitions), float64(spec.Groups[g].MaxMembers())*brokers)
+		events += fetchLoops * idleFetchEvents(seconds, spec.Groups[g].Config.FetchMinBytes, spec.Groups[g].Config.FetchMaxWait)
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		records, perBatch := estimateRecords(spec, p)
-		for _, t := range reached(spec, p.Topic) {
+		for _, t := range downstreamTopics(spec, p.Topic) {
 			followers := spec.Topics[t].ReplicationFactor - 1
 			if len(spec.Faults) > 0 {
-				events += float64(p.Instances) * retries(&p.Config, seconds, spec.Drain)
+				events += float64(p.Instances) * retryEvents(&p.Config, seconds, spec.Drain)
 			}
-			each := float64(eventsPerBatch + eventsPerFollower*followers + eventsPerReader*readers[t])
-			events += records * (1 + each/perBatch)
+			eventsEachBatch := float64(eventsPerBatch + eventsPerFollower*followers + eventsPerGroup*groupCounts[t])
+			events += records * (1 + eventsEachBatch/perBatch)
 		}
 	}
-	return events + eventsOfServices(spec)
+	return events + serviceEvents(spec)
 }
 
-// eventsOfServices are one for each request, and for each call that it or a record leads to.
-func eventsOfServices(spec *scenario.Spec) (events float64) {
-	calls := make([]float64, len(spec.Services)) // that one of a service leads to, with itself; 0: not known yet
+// serviceEvents estimates the events of services: one for each request, and one for each call
+// caused by a request or a record.
+func serviceEvents(spec *scenario.Spec) (events float64) {
+	calls := make([]float64, len(spec.Services)) // calls caused by one call of each service, including itself; 0 if not computed yet
 	var count func(service int) float64
 	count = func(service int) float64 {
 		if calls[service] == 0 {
@@ -112,23 +117,24 @@ func eventsOfServices(spec *scenario.Spec) (events float64) {
 	return events
 }
 
-// reached are the topics that a topic's records come to: itself, and those that groups copy it into.
-func reached(spec *scenario.Spec, topic int) []int {
+// downstreamTopics returns the given topic and all topics to which groups forward its records,
+// directly or indirectly.
+func downstreamTopics(spec *scenario.Spec, topic int) []int {
 	all := []int{topic}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Forward != nil && slices.Contains(g.Topics, topic) {
-			all = append(all, reached(spec, *g.Forward)...)
+			all = append(all, downstreamTopics(spec, *g.Forward)...)
 		}
 	}
 	return all
 }
 
-// estimateRecords is how many records a producer offers, and about how many of them
-// share a batch.
+// estimateRecords returns the number of records that a producer generates and the approximate
+// number of records per batch.
 func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBatch float64) {
 	records = workload.NewCurve(p.Rate, spec.Duration).Integral(sim.Time(spec.Duration))
 	if p.Arrivals == scenario.AfterAck {
-		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+answeredAtOnce).Seconds())
+		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+minRoundTrip).Seconds())
 	}
 	rate := records / spec.Duration.Seconds() / float64(p.Instances)
 	perBatch = 1 + rate*p.Config.Linger.Seconds()
@@ -138,24 +144,24 @@ func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBat
 	return records, perBatch
 }
 
-// Bytes that a replication keeps to its end, in the batch plane: sizes of its structures
-// with the room by which slices grow, and what sketches of distributions take.
+// Approximate memory, in bytes, that a replication holds until it ends. The figures include spare
+// slice capacity and histogram sketches.
 const (
-	bytesOfWorld     = 2 << 20
-	bytesPerRecord   = 20
-	bytesPerBatch    = 80 // and in each replica's log:
-	bytesPerEntry    = 32
-	bytesPerReplica  = 500
-	bytesPerProducer = 12 << 10
-	bytesPerGroup    = 20 << 10
-	bytesPerMember   = 8 << 10 // and for each partition of its topics, as clients know them all:
-	bytesPerKnown    = 12
+	baseMemoryBytes             = 2 << 20
+	bytesPerRecord              = 20
+	bytesPerBatch               = 80 // excludes the batch's entry in each replica's log
+	bytesPerLogEntry            = 32
+	bytesPerReplica             = 500
+	bytesPerProducer            = 12 << 10
+	bytesPerGroup               = 20 << 10
+	bytesPerMember              = 8 << 10 // excludes the consumer's metadata for each subscribed partition
+	bytesPerSubscribedPartition = 12
 )
 
-// EstimateMemory is about how much memory one replication of spec keeps, within a factor
-// of two for ordinary scenarios.
+// EstimateMemory returns the approximate memory that one replication of spec uses. It is within a
+// factor of two for ordinary scenarios.
 func EstimateMemory(spec *scenario.Spec) unit.Bytes {
-	bytes := float64(bytesOfWorld)
+	bytes := float64(baseMemoryBytes)
 	for i := range spec.Topics {
 		bytes += float64(bytesPerReplica * spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor)
 	}
@@ -163,18 +169,18 @@ func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 		p := &spec.Producers[i]
 		records, perBatch := estimateRecords(spec, p)
 		bytes += float64(bytesPerProducer * p.Instances)
-		for _, t := range reached(spec, p.Topic) {
-			batch := float64(bytesPerBatch + bytesPerEntry*spec.Topics[t].ReplicationFactor)
+		for _, t := range downstreamTopics(spec, p.Topic) {
+			batch := float64(bytesPerBatch + bytesPerLogEntry*spec.Topics[t].ReplicationFactor)
 			bytes += records * (bytesPerRecord + batch/perBatch)
 		}
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		known := 0
+		partitionBytes := 0
 		for _, t := range g.Topics {
-			known += bytesPerKnown * spec.Topics[t].Partitions
+			partitionBytes += bytesPerSubscribedPartition * spec.Topics[t].Partitions
 		}
-		bytes += float64(bytesPerGroup + g.MostMembers()*(bytesPerMember+known))
+		bytes += float64(bytesPerGroup + g.MaxMembers()*(bytesPerMember+partitionBytes))
 	}
 	return unit.Bytes(bytes)
 }

@@ -2,91 +2,92 @@ package batch
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// Event kinds. The comment names the entity and the argument.
+// Event kinds. Each comment describes the event and then gives its entity and, if it has one, its
+// argument in parentheses.
 const (
-	evArrive          sim.Kind = iota + 1 // node; message
-	evProcess                             // node; message: the CPU work of a request or response is done
-	evReset                               // node; message: the connection it was sent on is gone
-	evRecord                              // producer instance; its life: the next record arrives
-	evProducerWake                        // producer instance; wake generation
-	evConnect                             // producer instance; broker: a connection attempt ends
-	evFetcher                             // fetcher: send a fetch if it can
-	evFetcherTimeout                      // fetcher: the parked request's wait may be over
-	evFetcherSocket                       // fetcher; session: the request's socket timeout
-	evReplicaRetry                        // replica; incarnation: its fetch back-off is over
-	evProduceTimeout                      // broker: the oldest waiting produce request may have timed out
-	evISRCheck                            // broker; incarnation
-	evCheckpoint                          // broker; incarnation: the high watermark checkpoint
-	evAlterSend                           // broker; incarnation: send pending AlterPartition
-	evRegister                            // broker; incarnation: try to register
-	evHeartbeat                           // broker; incarnation: send a heartbeat
-	evControlTimeout                      // broker; request number: no answer from the controller
-	evBoot                                // broker; incarnation: the next slice of its start's work
-	evLoad                                // broker; incarnation: it begins to load its logs
-	evFlushCheck                          // broker; incarnation: it looks for logs that are to be synced
-	evReady                               // broker; incarnation: logs are loaded
-	evMetaCommit                          // controller; flush number
-	evMetaApply                           // broker; flush number
-	evStaleCheck                          // controller; term
-	evPreferred                           // controller; term
-	evUnclean                             // controller; term
-	evQuorum                              // controller: a quorum timer
-	evRetention                           // broker; incarnation
-	evMemberWake                          // member; generation
-	evMemberStart                         // member
-	evFetchWait                           // consumer source: a parked consumer fetch's wait may be over
-	evSourceRetry                         // consumer source
-	evPollDone                            // member; poll generation
-	evGroupTimer                          // group
-	evCommitDue                           // member
-	evMemberMetadata                      // member: its metadata is due
-	evMetadataAge                         // member: its metadata may be metadata.max.age.ms old
-	evMemberValidate                      // member; ticket: end of the patience with a validation, or of the pause after one
-	evRequestTimeout                      // member; request
-	evFault                               // fault: it begins
-	evHeal                                // fault: it ends
-	evRolling                             // fault: the next step of a rolling restart
-	evTick                                // sampling
-	evStop                                // producers stop
-	evEnd                                 // the drain time is over
-	evStopping                            // broker; incarnation: SIGTERM has reached its lifecycle manager
-	evSettled                             // broker; incarnation: it may ask to be unfenced
-	evReturn                              // broker: its last process has ended, and the next one may start
-	evExit                                // broker: a stopping process closes its sockets
-	evReceive                             // broker; message: a request that has come is taken from its socket
-	evRead                                // broker; message: all of a large request has come
-	evWork                                // broker; message: a request that has been read goes to an I/O thread
-	evRespond                             // broker; message: a response goes to the network thread that sends it
-	evLeave                               // client; message: a request is to be sent
-	evTake                                // client; message: an answer is there
-	evTurn                                // broker: one of its processors is free, and somebody waits for it
-	evFetcherReset                        // fetcher; session: the leader's process closed the connection
-	evClientReset                         // client node; broker and incarnation: the process closed the connection
-	evMetaCatchUp                         // broker; incarnation: apply all metadata that it missed
-	evControlLost                         // broker; message: no controller answers at that address
-	evGroupSilent                         // member; request sequence: no answer from the coordinator
-	evFindRetry                           // member; number
-	evGroupLoad                           // group; number
-	evCommitSilent                        // member; ticket
-	evCommitFirst                         // member; poll generation: it tries again to commit before it processes
-	evCommitRetry                         // member; number
-	evGroupRetry                          // member; number
-	evOffsetsRetry                        // member
-	evMetadataTimeout                     // client node; number
-	evMetadataRetry                       // client node; number
-	evProducerStart                       // producer instance
-	evGiveUp                              // broker; incarnation: the time for its registration is over
-	evVote                                // node; incarnation: its controller has started and votes
-	evTransaction                         // producer node; number of its transaction: it is to be committed
-	evCommitted                           // producer node; number of its transaction: the coordinator has answered
-	evMarkers                             // producer instance: the markers of its transaction are written
-	evAbortCheck                          // producer instance: its coordinator looks whether its transaction has timed out
-	evScaler                              // group: its autoscaler looks at it
-	evScaled                              // member: it is to run, or no longer
-	evService                             // of package services, as is its argument
-	evAnswered                            // member; number of its work and record: the services that it needs have answered
-	evMove                                // whoever moves data looks how far it is
-	evOperator                            // the cluster's operator looks at it
+	evArrive                 sim.Kind = iota + 1 // a message reaches its receiver's machine (node, message)
+	evProcess                                    // the CPU work for a request or response is done (node, message)
+	evConnectionReset                            // the connection of a sent message is reset (sender, message)
+	evGenerateRecord                             // the application produces its next record (producer, generation)
+	evProducerWake                               // a producer's timer fires (producer, wake-up generation)
+	evConnectTimeout                             // a connection attempt times out (client node, broker and attempt)
+	evReplicaFetch                               // a replica fetcher sends a request if it can (fetcher)
+	evReplicaFetchWait                           // a delayed follower fetch may have expired (fetcher)
+	evFetcherSocketTimeout                       // a follower fetch may have hit its socket timeout (fetcher)
+	evReplicaRetry                               // a replica's fetch backoff ends (replica, backoff generation)
+	evProduceTimeout                             // the oldest delayed produce request may have expired (broker, incarnation)
+	evISRCheck                                   // a leader checks for lagging followers (broker, incarnation)
+	evCheckpoint                                 // high watermarks are checkpointed (broker, incarnation)
+	evSendAlterPartition                         // queued ISR proposals are sent (broker, incarnation)
+	evRegister                                   // a broker tries to register (broker, incarnation)
+	evHeartbeat                                  // a broker heartbeat is due (broker, incarnation)
+	evControllerTimeout                          // a request to the controller times out (broker, request number)
+	evStartupStep                                // a starting broker makes progress (broker, incarnation)
+	evLoadLogs                                   // a starting broker begins to load its logs (broker, incarnation)
+	evFlushCheck                                 // a broker checks which logs flush.ms requires it to sync (broker, incarnation)
+	evLogsLoaded                                 // a starting broker has loaded its logs (broker, incarnation)
+	evMetadataCommit                             // a metadata batch is committed (controller, batch index)
+	evMetadataApply                              // a broker applies a metadata batch (broker, batch index)
+	evStaleBrokerCheck                           // the controller checks for expired broker sessions (controller, term)
+	evPreferredElection                          // the preferred leader election task runs (controller, term)
+	evUncleanElection                            // the unclean leader election task runs (controller, term)
+	evQuorumElection                             // a controller election may have completed (controller)
+	evRetention                                  // a broker runs its retention check (broker, incarnation)
+	evMemberWake                                 // a consumer's timer fires (member, generation)
+	evMemberStart                                // a consumer starts (member)
+	evConsumerFetchWait                          // a delayed consumer fetch may have expired (member, broker)
+	evConsumerFetchRetry                         // a consumer's fetch backoff ends (member)
+	evPollDone                                   // a consumer finishes processing a poll (member, poll generation)
+	evGroupTimer                                 // a group coordinator's timer fires (group, timer index)
+	evCommitDue                                  // a periodic offset commit is due (member)
+	evMemberMetadata                             // a consumer's metadata refresh is due (member)
+	evMetadataAge                                // a consumer's metadata may have reached metadata.max.age.ms (member)
+	evValidationTimer                            // an offset validation times out, or its backoff ends (member, ticket)
+	evConsumerFetchTimeout                       // a consumer's fetch may have timed out (member, broker)
+	evFaultStart                                 // a fault begins (fault)
+	evFaultEnd                                   // a fault ends (fault)
+	evRollingRestartStep                         // a rolling restart takes its next step (fault)
+	evTick                                       // metrics are sampled
+	evLoadEnd                                    // producers stop generating records
+	evRunEnd                                     // the drain period ends
+	evShutdownRequested                          // SIGTERM reaches the lifecycle manager (broker, incarnation)
+	evStartupComplete                            // a starting broker may ask to be unfenced (broker, incarnation)
+	evBrokerRestart                              // the old process has exited, so a new one may start (broker)
+	evBrokerExit                                 // a stopping broker closes its sockets (broker, incarnation)
+	evReceive                                    // a broker takes a request from its socket (broker, message)
+	evRead                                       // a network thread reads a fully received request (broker, message)
+	evIOThread                                   // a request is handed to an I/O thread (broker, message)
+	evRespond                                    // a response is handed to a network thread (broker, message)
+	evClientSend                                 // a client starts sending a request (client node, message)
+	evClientReceive                              // a client starts handling a response (client node, message)
+	evCPUAvailable                               // a shared CPU core becomes free while work is queued (broker)
+	evFetcherReset                               // the leader closed a fetcher's connection (fetcher, request number)
+	evClientReset                                // a broker closed a client's connection (client node, broker and incarnation)
+	evMetadataCatchUp                            // a broker applies all the metadata that it missed (broker, incarnation)
+	evControllerUnreachable                      // connecting to a controller has failed (broker, message)
+	evGroupRequestTimeout                        // a request to the group coordinator times out (member, request sequence)
+	evFindCoordinatorRetry                       // a FindCoordinator request is retried (member, request number)
+	evGroupLoad                                  // a coordinator finishes loading a group (group, load number)
+	evCommitTimeout                              // an offset commit times out (member, ticket)
+	evCommitBeforeProcessing                     // a consumer retries the commit that precedes processing (member, poll generation)
+	evCommitRetry                                // an offset commit is retried (member, request number)
+	evGroupRetry                                 // a group request is retried (member, request number)
+	evOffsetFetchRetry                           // an OffsetFetch request is retried (member)
+	evMetadataTimeout                            // a metadata request times out (client node, request number)
+	evMetadataRetry                              // a metadata request is retried (client node, request number)
+	evProducerStart                              // a producer instance starts (producer)
+	evRegistrationTimeout                        // a broker's time to register expires (broker, incarnation)
+	evBeginVoting                                // a started controller joins the quorum (node, incarnation)
+	evTxnCommitDue                               // a transaction is due to be committed (producer node, transaction number)
+	evTxnCommitted                               // the coordinator has confirmed a commit (producer node, transaction number)
+	evTxnMarkers                                 // transaction markers are written (producer)
+	evTxnTimeoutCheck                            // the coordinator checks for a timed-out transaction (producer)
+	evAutoscalerPoll                             // an autoscaler evaluates its group (group)
+	evReconcileMember                            // a consumer is started or stopped to match the desired group size (member)
+	evService                                    // an event of package services, which defines its entity and argument
+	evServiceResponse                            // a record's service calls have returned (member, work number and record)
+	evReassignmentPoll                           // the progress of reassignments and broker replacements is checked
+	evOperatorPoll                               // the operator evaluates the cluster
 
-	kinds // how many there are, and none
+	eventKindCount // number of event kinds, including the unused kind 0
 )

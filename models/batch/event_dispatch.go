@@ -7,14 +7,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// nameOf names an entity for its random streams.
-func nameOf(kind string, number int) string { return kind + "/" + strconv.Itoa(number) }
+// entityName returns a name such as "broker/2", which identifies an entity's random streams.
+func entityName(kind string, number int) string { return kind + "/" + strconv.Itoa(number) }
 
-// process handles a message whose receiver has had the CPU time for it.
-func (w *world) process(now sim.Time, id msgID) {
+// handleMessage passes a message to its handler once the receiver has spent the CPU time for it.
+func (w *world) handleMessage(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
-	if p := &w.net.processes[m.to]; !p.up || p.inc != m.toInc {
-		w.dropped(now, id)
+	if p := &w.net.processes[m.to]; !p.up || p.incarnation != m.toIncarnation {
+		w.dropMessage(now, id)
 		return
 	}
 	switch m.kind { //nolint:exhaustive // the frequent ones; processRare has the others
@@ -22,173 +22,173 @@ func (w *world) process(now sim.Time, id msgID) {
 		w.servers.onProduce(now, id)
 	case msgProduceReply:
 		w.clients.onProduceReply(now, id)
-	case msgFetch:
-		w.servers.onFetch(now, id)
-	case msgFetchReply:
-		w.servers.onFetchReply(now, id)
-	case msgConsume:
-		w.servers.onConsume(now, id)
-	case msgConsumeReply:
-		w.clients.onConsumeReply(now, id)
+	case msgReplicaFetch:
+		w.servers.onReplicaFetch(now, id)
+	case msgReplicaFetchReply:
+		w.servers.onReplicaFetchResponse(now, id)
+	case msgConsumerFetch:
+		w.servers.onConsumerFetch(now, id)
+	case msgConsumerFetchReply:
+		w.clients.onConsumerFetchReply(now, id)
 	default:
-		w.processRare(now, id)
+		w.handleRareMessage(now, id)
 	}
 }
 
-func (w *world) processRare(now sim.Time, id msgID) {
+func (w *world) handleRareMessage(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
 	switch m.kind { //nolint:exhaustive // process has the frequent ones
 	case msgMetadata:
-		w.clients.onMetadata(now, id)
+		w.clients.onMetadataRequest(now, id)
 	case msgMetadataReply:
 		w.clients.onMetadataReply(now, id)
-	case msgValidate:
-		w.clients.onValidate(now, id)
-	case msgValidated:
-		w.clients.onValidated(now, id)
+	case msgValidateOffset:
+		w.clients.onValidationRequest(now, id)
+	case msgValidateOffsetReply:
+		w.clients.onValidationResponse(now, id)
 	case msgConnect:
 		w.net.reply(id, msgConnected, 80, now)
 	case msgConnected:
 		w.clients.onConnected(now, id)
 	case msgGroup:
-		w.servers.onGroup(now, id)
+		w.servers.onGroupRequest(now, id)
 	case msgGroupReply:
 		w.clients.onGroupReply(now, id)
 	case msgCommit:
-		w.servers.onCommit(now, id)
+		w.servers.onOffsetCommit(now, id)
 	case msgCommitReply:
 		w.clients.onCommitReply(now, id)
 	case msgOffsets:
-		w.servers.onOffsets(now, id)
+		w.servers.onOffsetFetch(now, id)
 	case msgOffsetsReply:
 		w.clients.onOffsetsReply(now, id)
 	case msgControl:
-		w.servers.onControl(now, id)
+		w.servers.onControlRequest(now, id)
 	case msgControlReply:
 		w.servers.onControlReply(now, id)
-	case msgStep:
-		w.servers.onStep(now, id)
+	case msgLeaderChange:
+		w.servers.onLeaderChangeStep(now, id)
 	default:
 		panic("batch: a message of kind " + strconv.Itoa(int(m.kind)))
 	}
 }
 
-// onward takes a message one step further inside a process, if the process is still
-// the one that had it.
-func (w *world) onward(now sim.Time, id msgID, kind sim.Kind) {
+// advanceMessage moves a message to its next stage inside a process. It drops the message if the
+// process has died or restarted in the meantime.
+func (w *world) advanceMessage(now sim.Time, id msgID, kind sim.Kind) {
 	m := &w.net.messages[id]
-	node, inc := m.to, m.toInc
-	if kind == evRespond || kind == evLeave {
-		node, inc = m.from, m.fromInc
+	node, inc := m.to, m.toIncarnation
+	if kind == evRespond || kind == evClientSend {
+		node, inc = m.from, m.fromIncarnation
 	}
-	if p := &w.net.processes[node]; !p.up || p.inc != inc {
-		w.dropped(now, id)
+	if p := &w.net.processes[node]; !p.up || p.incarnation != inc {
+		w.dropMessage(now, id)
 		return
 	}
 	switch kind {
 	case evReceive:
 		w.net.receive(now, id)
 	case evRead:
-		w.net.read(now, id)
-	case evWork:
-		w.net.work(now, id)
+		w.net.runNetworkThread(now, id)
+	case evIOThread:
+		w.net.runIOThread(now, id)
 	case evRespond:
-		w.net.respond(now, id)
-	case evLeave:
-		w.net.leave(now, id)
-	case evTake:
-		w.net.takeAnswer(now, id)
+		w.net.sendResponse(now, id)
+	case evClientSend:
+		w.net.clientSend(now, id)
+	case evClientReceive:
+		w.net.clientReceive(now, id)
 	}
 }
 
-// dropped is a message that nobody will ever read: its sender or its receiver is
-// gone. Who waits for it finds out by its own timeouts.
-func (w *world) dropped(now sim.Time, id msgID) {
+// dropMessage disposes of a message that will never be read because its sender or receiver is gone.
+// The node that is waiting for it detects the loss through its own timeout.
+func (w *world) dropMessage(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
 	switch m.kind { //nolint:exhaustive // the others need nothing but to be freed
 	case msgControl, msgControlReply:
-		// A request to a host that is gone: the broker tries to connect until the
-		// set-up timeout, 10 s ± 20 % (kafka.md J.9).
-		wait := w.net.netStreams[m.stream].UniformDuration(connectSetup*8/10, connectSetup*12/10)
-		w.engine.Schedule(now.Add(wait), evControlLost, m.from, int64(id))
+		// The controller's host is gone, so the broker keeps trying to connect until the connection
+		// setup timeout of 10 s ± 20 % expires (kafka.md J.9).
+		wait := w.net.netStreams[m.stream].UniformDuration(connectionSetupTimeout*8/10, connectionSetupTimeout*12/10)
+		w.engine.Schedule(now.Add(wait), evControllerUnreachable, m.from, int64(id))
 	default:
-		w.freeAny(id)
+		w.releaseMessage(id)
 	}
 }
 
-// groupReset is a reset of a member's connection to the coordinator, or to the
-// broker that it asked for one.
-func (w *world) groupReset(now sim.Time, id msgID) {
+// onGroupConnectionReset handles a reset of a member's connection to its coordinator, or to the
+// broker that it sent FindCoordinator to.
+func (w *world) onGroupConnectionReset(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
 	i, node := w.memberOf(m.from), m.from
-	find, number := m.sub == groupFind && m.kind == msgGroup, m.number
-	w.servers.freeGroup(id)
-	if find {
-		w.engine.Schedule(now.Add(w.cluster.consumers.members[i].config.Config.RetryBackoff), evFindRetry, node, number)
+	isFindCoordinator, number := m.subtype == groupFindCoordinator && m.kind == msgGroup, m.requestNumber
+	w.servers.freeGroupMessage(id)
+	if isFindCoordinator {
+		w.engine.Schedule(now.Add(w.cluster.consumers.members[i].config.Config.RetryBackoff), evFindCoordinatorRetry, node, number)
 		return
 	}
-	w.clients.coordinatorLost(now, i)
+	w.clients.onCoordinatorLost(now, i)
 }
 
-// freeAny frees a message and what hangs on it.
-func (w *world) freeAny(id msgID) {
+// releaseMessage frees a message of any kind, together with the group call attached to it.
+func (w *world) releaseMessage(id msgID) {
 	switch w.net.messages[id].kind { //nolint:exhaustive // the others have nothing hanging on them
 	case msgGroup, msgGroupReply, msgCommit, msgCommitReply:
-		w.servers.freeGroup(id)
+		w.servers.freeGroupMessage(id)
 	default:
-		w.net.free(id)
+		w.net.freeMessage(id)
 	}
 }
 
-// onReset tells the sender of a message that its connection is gone.
-func (w *world) onReset(now sim.Time, id msgID) {
+// onConnectionReset notifies the sender of a message that its connection was reset.
+func (w *world) onConnectionReset(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
-	if p := &w.net.processes[m.from]; !p.up || p.inc != m.fromInc {
-		w.freeAny(id)
+	if p := &w.net.processes[m.from]; !p.up || p.incarnation != m.fromIncarnation {
+		w.releaseMessage(id)
 		return
 	}
-	node, peer, inc := m.from, m.to, m.toInc
+	node, peer, inc := m.from, m.to, m.toIncarnation
 	switch m.kind { //nolint:exhaustive // the others are answers to somebody who is gone
 	case msgProduce:
-		w.net.free(id)
+		w.net.freeMessage(id)
 		w.clients.onClientReset(now, node, peer, inc)
 	case msgConnect:
-		attempt := m.number
-		w.net.free(id)
-		w.clients.connectFailed(now, node, peer, attempt, producer.ConnectionRefused)
-	case msgFetch:
-		f, session := m.fetcher, m.number
-		w.net.free(id)
-		if s := &w.net.fetchers[f]; s.inFlight && int64(s.session) == session {
-			w.servers.failFetcher(now, f, w.plan.cluster.Config.ReplicaFetchBackoff)
+		attempt := m.requestNumber
+		w.net.freeMessage(id)
+		w.clients.onConnectFailed(now, node, peer, attempt, producer.ConnectionRefused)
+	case msgReplicaFetch:
+		f, requestNumber := m.fetcher, m.requestNumber
+		w.net.freeMessage(id)
+		if s := &w.net.fetchers[f]; s.inFlight && int64(s.requestNumber) == requestNumber {
+			w.servers.failFetcher(now, f, w.topology.cluster.Config.ReplicaFetchBackoff)
 		}
-	case msgConsume:
-		i, session := w.memberOf(node), m.number
-		w.net.free(id)
-		if s := &w.cluster.consumers.members[i].sources[peer]; s.inFlight && s.session == session {
-			w.clients.sourceFailed(now, i, peer)
+	case msgConsumerFetch:
+		i, requestNumber := w.memberOf(node), m.requestNumber
+		w.net.freeMessage(id)
+		if s := &w.cluster.consumers.members[i].fetchSources[peer]; s.inFlight && s.requestID == requestNumber {
+			w.clients.onConsumerFetchFailed(now, i, peer)
 		}
 	case msgMetadata:
-		number, shared := m.number, m.conn >= 0 && int(node) < w.plan.memberAt
-		w.net.free(id)
-		if shared { // with produce requests, which fail with it
+		number, sharesConnection := m.requestNumber, m.conn >= 0 && int(node) < w.topology.firstMemberNode
+		w.net.freeMessage(id)
+		if sharesConnection { // the produce requests on this connection fail too
 			w.clients.onClientReset(now, node, peer, inc)
 			return
 		}
-		w.clients.metadataFailed(now, node, number)
-	case msgValidate:
-		i, ticket := w.memberOf(node), m.number
-		w.net.free(id)
-		w.cluster.consumers.members[i].kgo.peers[peer].inc = notConnected
-		w.clients.validationFailed(now, i, ticket)
+		w.clients.onMetadataFailed(now, node, number)
+	case msgValidateOffset:
+		i, ticket := w.memberOf(node), m.requestNumber
+		w.net.freeMessage(id)
+		w.cluster.consumers.members[i].kgo.conns[peer].incarnation = notConnected
+		w.clients.backOffValidations(now, i, ticket)
 	case msgGroup, msgCommit:
-		w.groupReset(now, id)
+		w.onGroupConnectionReset(now, id)
 	case msgOffsets:
-		w.net.free(id)
-		w.clients.coordinatorLost(now, w.memberOf(node))
+		w.net.freeMessage(id)
+		w.clients.onCoordinatorLost(now, w.memberOf(node))
 	case msgControl:
-		w.servers.controlLost(id)
+		w.servers.onControllerRequestLost(id)
 	default:
-		w.freeAny(id) // an answer to somebody who is gone
+		w.releaseMessage(id) // a response whose client is gone
 	}
 }

@@ -4,196 +4,203 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A need is whose process an event needs: while that is frozen the event waits for it.
-type need uint8
+// A requiredProcess selects the process in which an event runs. While that process is paused, the
+// event is deferred.
+type requiredProcess uint8
 
 const (
-	nobody        need = iota
-	itself             // the entity's, which is a node
-	byArgument         // that of the node in the argument
-	follower           // the fetcher's
-	leaderOf           // that of the leader of a fetcher
-	replicaHolder      // the replica's broker
-	coordinatorOf      // the group's
+	needsNoProcess        requiredProcess = iota
+	needsEntityNode                       // the node given by the event's entity
+	needsArgumentNode                     // the node given by the event's argument
+	needsFetcherFollower                  // the follower broker of the event's fetcher
+	needsFetcherLeader                    // the leader broker of the event's fetcher
+	needsReplicaBroker                    // the broker that hosts the event's replica
+	needsGroupCoordinator                 // the coordinator of the event's group
 )
 
-// An eventRule is what an event of a kind needs and does.
+// An eventRule describes how one kind of event is dispatched.
 type eventRule struct {
-	needs   need
-	message bool // its argument is a message
-	life    bool // a timer of a broker's process, whose incarnation is the argument: that of an earlier life is stale
-	happen  func(w *world, now sim.Time, id nodeID, arg int64)
+	needs             requiredProcess
+	carriesMessage    bool // the event's argument is a msgID
+	checksIncarnation bool // the argument is an incarnation; timers of earlier incarnations are ignored
+	handle            func(w *world, now sim.Time, id nodeID, arg int64)
 }
 
-// eventRules has all kinds of events. What stands here is all that there is to a new one.
-func eventRules() *[kinds]eventRule { //nolint:funlen // one table
-	return &[kinds]eventRule{
-		// Messages on their way, and the threads that they pass.
-		evArrive:  {message: true, happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onArrive(now, msgID(arg)) }},
-		evProcess: {needs: itself, message: true, happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.process(now, msgID(arg)) }},
-		evReset:   {needs: itself, message: true, happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.onReset(now, msgID(arg)) }},
-		evReceive: onward(evReceive), evRead: onward(evRead), evWork: onward(evWork), evRespond: onward(evRespond), evLeave: onward(evLeave), evTake: onward(evTake),
-		evTurn: {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.net.onTurn(now, id) }},
+// eventRules returns the rule for every kind of event. A new kind needs only an entry in this
+// table.
+func eventRules() *[eventKindCount]eventRule { //nolint:funlen // one table
+	return &[eventKindCount]eventRule{
+		// Messages in transit and the threads that handle them.
+		evArrive:          {carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onArrive(now, msgID(arg)) }},
+		evProcess:         {needs: needsEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.handleMessage(now, msgID(arg)) }},
+		evConnectionReset: {needs: needsEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.onConnectionReset(now, msgID(arg)) }},
+		evReceive:         messageStageRule(evReceive), evRead: messageStageRule(evRead), evIOThread: messageStageRule(evIOThread), evRespond: messageStageRule(evRespond), evClientSend: messageStageRule(evClientSend), evClientReceive: messageStageRule(evClientReceive),
+		evCPUAvailable: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.net.onCPUAvailable(now, id) }},
 
-		// Producers, and what members have in common with them.
-		evRecord: {happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onRecord(now, producerID(id), arg) }},
-		evProducerStart: {happen: func(w *world, now sim.Time, id nodeID, _ int64) {
-			w.clients.act(now, producerID(id), w.cluster.producer[id].machine.Start(now, w.clients.effects[:0]))
+		// Producers, and events that producers and consumers have in common.
+		evGenerateRecord: {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onRecord(now, producerID(id), arg) }},
+		evProducerStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
+			w.clients.applyProducerEffects(now, producerID(id), w.cluster.producers[id].stateMachine.Start(now, w.clients.effects[:0]))
 		}},
-		evProducerWake: {happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onProducerWake(now, producerID(id), arg) }},
-		evConnect:      {needs: itself, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onConnectTimeout(now, id, arg) }},
-		evClientReset: {needs: itself, happen: func(w *world, now sim.Time, id nodeID, arg int64) {
+		evProducerWake:   {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onProducerWake(now, producerID(id), arg) }},
+		evConnectTimeout: {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onConnectTimeout(now, id, arg) }},
+		evClientReset: {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			w.clients.onClientReset(now, id, nodeID(arg>>32), incarnation(arg&0xffffffff))
 		}},
-		evMetadataTimeout: {needs: itself, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.metadataFailed(now, id, arg) }},
-		evMetadataRetry:   {needs: itself, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataRetry(now, id, arg) }},
-		evTransaction:     ofProducer((*clients).onTransactionDue),
-		evCommitted:       ofProducer((*clients).onCommitted),
-		evMarkers:         {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onMarkers(now, producerID(id)) }},
-		evAbortCheck:      {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTransactionCheck(now, producerID(id)) }},
+		evMetadataTimeout: {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataFailed(now, id, arg) }},
+		evMetadataRetry:   {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataRetry(now, id, arg) }},
+		evTxnCommitDue:    producerTimer((*clients).onTransactionDue),
+		evTxnCommitted:    producerTimer((*clients).onTransactionEnded),
+		evTxnMarkers:      {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnMarkers(now, producerID(id)) }},
+		evTxnTimeoutCheck: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnTimeoutCheck(now, producerID(id)) }},
 
-		// Followers.
-		evFetcher:        {needs: follower, happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.tryFetch(now, fetcherID(id)) }},
-		evFetcherTimeout: {needs: leaderOf, happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onFetcherTimeout(now, fetcherID(id)) }},
-		evFetcherSocket:  {needs: follower, happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onFetcherSocket(now, fetcherID(id)) }},
-		evFetcherReset: {needs: follower, happen: func(w *world, now sim.Time, id nodeID, arg int64) {
-			if s := &w.net.fetchers[id]; s.inFlight && int64(s.session) == arg {
-				w.servers.failFetcher(now, fetcherID(id), w.plan.cluster.Config.ReplicaFetchBackoff)
+		// Replica fetchers.
+		evReplicaFetch:         {needs: needsFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.maybeSendReplicaFetch(now, fetcherID(id)) }},
+		evReplicaFetchWait:     {needs: needsFetcherLeader, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onReplicaFetchWait(now, fetcherID(id)) }},
+		evFetcherSocketTimeout: {needs: needsFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onFetcherSocketTimeout(now, fetcherID(id)) }},
+		evFetcherReset: {needs: needsFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+			if s := &w.net.fetchers[id]; s.inFlight && int64(s.requestNumber) == arg {
+				w.servers.failFetcher(now, fetcherID(id), w.topology.cluster.Config.ReplicaFetchBackoff)
 			}
 		}},
-		evReplicaRetry: {needs: replicaHolder, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onReplicaRetry(now, replicaID(id), arg) }},
+		evReplicaRetry: {needs: needsReplicaBroker, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onReplicaRetry(now, replicaID(id), arg) }},
 
-		// Brokers.
-		evProduceTimeout: ofLife(func(s *servers, now sim.Time, b nodeID) { s.onProduceTimeout(now, int(b)) }),
-		evISRCheck:       ofLife((*servers).onISRCheck),
-		evCheckpoint:     ofLife((*servers).onCheckpoint),
-		evAlterSend:      ofLife((*servers).onAlterSend),
-		evRegister:       ofLife((*servers).onRegister),
-		evHeartbeat:      ofLife((*servers).onBeatDue),
-		evFlushCheck:     ofLife((*servers).onFlushCheck),
-		evRetention:      ofLife((*servers).onRetention),
-		evMetaCatchUp:    {needs: itself, life: true, happen: func(w *world, now sim.Time, b nodeID, _ int64) { w.injector.onMetaCatchUp(now, b) }},
-		evVote:           ofLife((*servers).beginVoting),
-		evLoad:           ofLife(func(s *servers, _ sim.Time, b nodeID) { s.net.brokers[b].marker = marker{} }),
-		evReady:          ofLife((*servers).onReady),
-		evSettled:        ofLife((*servers).onSettled),
-		evGiveUp:         ofLife((*servers).onUnregistered),
-		evStopping:       ofLife((*servers).onStopping),
-		evExit:           ofLife((*servers).exitBroker),
-		evBoot:           {needs: itself, life: true, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onBoot(now, id, arg) }},
-		evReturn:         {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onReturn(now, id) }},
-		evControlTimeout: {needs: itself, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onControlTimeout(now, id, arg) }},
-		evMetaApply:      {needs: itself, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onMetaApply(now, id, int(arg)) }},
+		// Broker timers and lifecycle events.
+		evProduceTimeout:      brokerTimer(func(s *servers, now sim.Time, b nodeID) { s.onProduceTimeout(now, int(b)) }),
+		evISRCheck:            brokerTimer((*servers).onISRCheck),
+		evCheckpoint:          brokerTimer((*servers).onCheckpoint),
+		evSendAlterPartition:  brokerTimer((*servers).sendAlterPartition),
+		evRegister:            brokerTimer((*servers).sendRegistration),
+		evHeartbeat:           brokerTimer((*servers).onHeartbeatDue),
+		evFlushCheck:          brokerTimer((*servers).onFlushCheck),
+		evRetention:           brokerTimer((*servers).onRetentionCheck),
+		evMetadataCatchUp:     {needs: needsEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { w.injector.onMetadataCatchUp(now, b) }},
+		evBeginVoting:         brokerTimer((*servers).beginVoting),
+		evLoadLogs:            brokerTimer(func(s *servers, _ sim.Time, b nodeID) { s.net.brokers[b].shutdownFile = cleanShutdownFile{} }),
+		evLogsLoaded:          brokerTimer((*servers).onLogsLoaded),
+		evStartupComplete:     brokerTimer((*servers).onStartupComplete),
+		evRegistrationTimeout: brokerTimer((*servers).onRegistrationTimeout),
+		evShutdownRequested:   brokerTimer((*servers).onShutdownRequested),
+		evBrokerExit:          brokerTimer((*servers).shutDownCleanly),
+		evStartupStep:         {needs: needsEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onStartupStep(now, id, arg) }},
+		evBrokerRestart:       {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onBrokerRestart(now, id) }},
+		evControllerTimeout:   {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onControllerTimeout(now, id, arg) }},
+		evMetadataApply:       {needs: needsEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onMetadataApply(now, id, int(arg)) }},
 
-		// Controllers.
-		evMetaCommit:  {happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.servers.onMetaCommit(now, arg) }},
-		evStaleCheck:  {happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.servers.onStaleCheck(now, arg) }},
-		evPreferred:   {happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.servers.onElectionTask(now, evPreferred, arg) }},
-		evUnclean:     {happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.servers.onElectionTask(now, evUnclean, arg) }},
-		evQuorum:      {happen: func(w *world, now sim.Time, _ nodeID, _ int64) { w.servers.onQuorum(now) }},
-		evControlLost: {message: true, happen: func(w *world, _ sim.Time, _ nodeID, arg int64) { w.servers.controlLost(msgID(arg)) }},
-
-		// Groups and their members.
-		evGroupTimer:  {needs: coordinatorOf, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupTimer(now, int(id), arg) }},
-		evGroupLoad:   {needs: coordinatorOf, happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupLoad(now, int(id), arg) }},
-		evMemberStart: {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.startMember(now, w.memberOf(id)) }},
-		evFetchWait: {needs: byArgument, happen: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.servers.onFetchWait(now, w.memberOf(id), nodeID(arg))
+		// KRaft controller events.
+		evMetadataCommit:   {handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.servers.onMetadataCommit(now, arg) }},
+		evStaleBrokerCheck: {handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.servers.onStaleBrokerCheck(now, arg) }},
+		evPreferredElection: {handle: func(w *world, now sim.Time, _ nodeID, arg int64) {
+			w.servers.onElectionTask(now, evPreferredElection, arg)
 		}},
-		evPollDone:       ofMember((*clients).onPollDone),
-		evMemberWake:     ofMember((*clients).onMemberWake),
-		evSourceRetry:    ofMember(func(cl *clients, now sim.Time, i memberID, _ int64) { cl.tryConsume(now, i) }),
-		evRequestTimeout: ofMember(func(cl *clients, now sim.Time, i memberID, arg int64) { cl.onFetchSilent(now, i, nodeID(arg)) }),
-		evCommitDue:      ofMember((*clients).onCommitDue),
-		evMetadataAge:    ofMember((*clients).onMetadataAge),
-		evMemberMetadata: ofMember((*clients).onMemberMetadata),
-		evMemberValidate: ofMember((*clients).onMemberValidate),
-		evGroupSilent:    ofMember((*clients).onGroupSilent),
-		evFindRetry:      ofMember((*clients).onFindRetry),
-		evCommitSilent:   ofMember((*clients).onCommitSilent),
-		evCommitRetry:    ofMember((*clients).onCommitRetry),
-		evCommitFirst:    ofMember((*clients).onCommitFirst),
-		evGroupRetry:     ofMember((*clients).onGroupRetry),
-		evOffsetsRetry: ofMember(func(cl *clients, now sim.Time, i memberID, _ int64) {
+		evUncleanElection: {handle: func(w *world, now sim.Time, _ nodeID, arg int64) {
+			w.servers.onElectionTask(now, evUncleanElection, arg)
+		}},
+		evQuorumElection:        {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.servers.onQuorumElection(now) }},
+		evControllerUnreachable: {carriesMessage: true, handle: func(w *world, _ sim.Time, _ nodeID, arg int64) { w.servers.onControllerRequestLost(msgID(arg)) }},
+
+		// Consumer groups and their members.
+		evGroupTimer:  {needs: needsGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupTimer(now, int(id), arg) }},
+		evGroupLoad:   {needs: needsGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupLoad(now, int(id), arg) }},
+		evMemberStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.startMember(now, w.memberOf(id)) }},
+		evConsumerFetchWait: {needs: needsArgumentNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+			w.servers.onConsumerFetchWait(now, w.memberOf(id), nodeID(arg))
+		}},
+		evPollDone:               memberTimer((*clients).onPollDone),
+		evMemberWake:             memberTimer((*clients).onMemberWake),
+		evConsumerFetchRetry:     memberTimer(func(cl *clients, now sim.Time, i memberID, _ int64) { cl.maybeFetch(now, i) }),
+		evConsumerFetchTimeout:   memberTimer(func(cl *clients, now sim.Time, i memberID, arg int64) { cl.onConsumerFetchTimeout(now, i, nodeID(arg)) }),
+		evCommitDue:              memberTimer((*clients).onAutoCommitDue),
+		evMetadataAge:            memberTimer((*clients).onMetadataAge),
+		evMemberMetadata:         memberTimer((*clients).onMemberMetadata),
+		evValidationTimer:        memberTimer((*clients).onValidationTimer),
+		evGroupRequestTimeout:    memberTimer((*clients).onGroupRequestTimeout),
+		evFindCoordinatorRetry:   memberTimer((*clients).onFindCoordinatorRetry),
+		evCommitTimeout:          memberTimer((*clients).onCommitTimeout),
+		evCommitRetry:            memberTimer((*clients).onCommitRetry),
+		evCommitBeforeProcessing: memberTimer((*clients).onAtMostOnceCommitRetry),
+		evGroupRetry:             memberTimer((*clients).onGroupRetry),
+		evOffsetFetchRetry: memberTimer(func(cl *clients, now sim.Time, i memberID, _ int64) {
 			if !cl.cluster.consumers.members[i].down {
-				cl.fetchOffsets(now, i)
+				cl.fetchCommittedOffsets(now, i)
 			}
 		}),
-		evScaler: {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.cluster.consumers.scaling[id].look(w, now) }},
-		evScaled: {needs: itself, happen: func(w *world, now sim.Time, node nodeID, _ int64) {
+		evAutoscalerPoll: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.cluster.consumers.scaling[id].poll(w, now) }},
+		evReconcileMember: {needs: needsEntityNode, handle: func(w *world, now sim.Time, node nodeID, _ int64) {
 			i := w.memberOf(node)
-			w.cluster.consumers.scaling[w.cluster.consumers.members[i].group].follow(w, now, i)
+			w.cluster.consumers.scaling[w.cluster.consumers.members[i].group].reconcileMember(w, now, i)
 		}},
 
-		evAnswered: ofMember((*clients).onAnswered),
-		evService:  {happen: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.services.On(now, id, arg) }},
+		evServiceResponse: memberTimer((*clients).onServiceResponse),
+		evService:         {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.services.HandleEvent(now, id, arg) }},
 
-		// The run.
-		evFault:    {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFault(now, int32(id)) }},
-		evHeal:     {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onHeal(now, int32(id)) }},
-		evRolling:  {happen: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onRolling(now, int32(id)) }},
-		evMove:     {happen: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.onMove(now) }},
-		evOperator: {happen: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.onOperator(now) }},
-		evTick:     {happen: func(w *world, now sim.Time, _ nodeID, _ int64) { w.onTick(now) }},
-		evStop:     {happen: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.stopping = true }},
-		evEnd:      {happen: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.done = true }},
+		// Faults, operations and control of the run.
+		evFaultStart:         {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultStart(now, int32(id)) }},
+		evFaultEnd:           {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultEnd(now, int32(id)) }},
+		evRollingRestartStep: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onRollingRestartStep(now, int32(id)) }},
+		evReassignmentPoll:   {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.pollTransfers(now) }},
+		evOperatorPoll:       {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.onOperatorPoll(now) }},
+		evTick:               {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.onTick(now) }},
+		evLoadEnd:            {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.loadEnded = true }},
+		evRunEnd:             {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.done = true }},
 	}
 }
 
-// onward is a message that is one step further inside a process.
-func onward(kind sim.Kind) eventRule {
-	return eventRule{needs: itself, message: true, happen: func(w *world, now sim.Time, _ nodeID, arg int64) { w.onward(now, msgID(arg), kind) }}
+// messageStageRule returns the rule for an event that moves a message to its next stage inside a
+// process.
+func messageStageRule(kind sim.Kind) eventRule {
+	return eventRule{needs: needsEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.advanceMessage(now, msgID(arg), kind) }}
 }
 
-// ofLife is a timer of a broker's process.
-func ofLife(happen func(s *servers, now sim.Time, b nodeID)) eventRule {
-	return eventRule{needs: itself, life: true, happen: func(w *world, now sim.Time, b nodeID, _ int64) { happen(&w.servers, now, b) }}
+// brokerTimer returns the rule for a timer that belongs to one incarnation of a broker.
+func brokerTimer(handle func(s *servers, now sim.Time, b nodeID)) eventRule {
+	return eventRule{needs: needsEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) }}
 }
 
-// ofProducer is a timer of a producer's process.
-func ofProducer(happen func(cl *clients, now sim.Time, i producerID, arg int64)) eventRule {
-	return eventRule{needs: itself, happen: func(w *world, now sim.Time, node nodeID, arg int64) {
-		happen(&w.clients, now, w.producerOf(node), arg)
+// producerTimer returns the rule for a timer that runs in a producer's process.
+func producerTimer(handle func(cl *clients, now sim.Time, i producerID, arg int64)) eventRule {
+	return eventRule{needs: needsEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+		handle(&w.clients, now, w.producerOf(node), arg)
 	}}
 }
 
-// ofMember is a timer of a member's process.
-func ofMember(happen func(cl *clients, now sim.Time, i memberID, arg int64)) eventRule {
-	return eventRule{needs: itself, happen: func(w *world, now sim.Time, node nodeID, arg int64) {
-		happen(&w.clients, now, w.memberOf(node), arg)
+// memberTimer returns the rule for a timer that runs in a group member's process.
+func memberTimer(handle func(cl *clients, now sim.Time, i memberID, arg int64)) eventRule {
+	return eventRule{needs: needsEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+		handle(&w.clients, now, w.memberOf(node), arg)
 	}}
 }
 
-// needed is the node whose process an event needs, or -1.
-func (w *world) needed(rule *eventRule, e sim.Event) nodeID {
+// requiredNode returns the node in whose process an event runs, or -1 if it needs none.
+func (w *world) requiredNode(rule *eventRule, e sim.Event) nodeID {
 	switch rule.needs {
-	case itself:
+	case needsEntityNode:
 		return e.Entity
-	case byArgument:
+	case needsArgumentNode:
 		return nodeID(e.Arg)
-	case follower:
+	case needsFetcherFollower:
 		return w.net.fetchers[e.Entity].follower
-	case leaderOf:
+	case needsFetcherLeader:
 		return w.net.fetchers[e.Entity].leader
-	case replicaHolder:
+	case needsReplicaBroker:
 		return w.cluster.replicas[e.Entity].broker
-	case coordinatorOf:
+	case needsGroupCoordinator:
 		return w.cluster.consumers.groups[e.Entity].coordinator
-	case nobody:
+	case needsNoProcess:
 	}
 	return -1
 }
 
-// dispatch lets an event happen. One that needs a frozen process waits for it.
+// dispatch runs the handler of an event, or defers the event while its process is paused.
 func (w *world) dispatch(e sim.Event) {
-	rule := &w.shared.events[e.Kind]
-	if w.net.frozen > 0 {
-		if n := w.needed(rule, e); n >= 0 && w.net.processes[n].paused {
-			w.net.processes[n].deferred = append(w.net.processes[n].deferred, e)
+	rule := &w.prepared.eventRules[e.Kind]
+	if w.net.pausedCount > 0 {
+		if n := w.requiredNode(rule, e); n >= 0 && w.net.processes[n].paused {
+			w.net.processes[n].deferredEvents = append(w.net.processes[n].deferredEvents, e)
 			return
 		}
 	}
-	if !rule.life || w.servers.alive(e.Entity, e.Arg) {
-		rule.happen(w, e.At, e.Entity, e.Arg)
+	if !rule.checksIncarnation || w.servers.isCurrentIncarnation(e.Entity, e.Arg) {
+		rule.handle(w, e.At, e.Entity, e.Arg)
 	}
 }

@@ -2,11 +2,11 @@ package batch
 
 import "testing"
 
-func TestEachKindOfEventHasARule(t *testing.T) {
+func TestEveryEventKindHasHandler(t *testing.T) {
 	t.Parallel()
 	rules := eventRules()
-	for kind := evArrive; kind < kinds; kind++ {
-		if rules[kind].happen == nil {
+	for kind := evArrive; kind < eventKindCount; kind++ {
+		if rules[kind].handle == nil {
 			t.Errorf("nothing happens at an event of kind %d (event.go)", kind)
 		}
 	}

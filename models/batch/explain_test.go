@@ -11,81 +11,85 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// TestWhatTheLedgerCountsCanBeExplained: in random scenarios, each kind of loss and of
-// duplicate that the ledger counts, and each stall of a second or more, has a story:
-// its steps are in order of time and within the run, it begins with the record, ends
-// with what took it, and names a rule and what would have prevented it. What the ledger
-// does not count has none.
-func TestWhatTheLedgerCountsCanBeExplained(t *testing.T) {
-	least, most := effort.Choose(2, 20, 400), effort.Choose(2, 400, 400)
-	told := map[string]int{}
+// TestEveryLossDuplicateAndStallHasExplanation checks, in random scenarios, that each kind of loss
+// or duplicate in the ledger and each stall of a second or more has an explanation, and that
+// nothing else has one. An explanation's steps must be in time order and within the run, lead from
+// the record to the cause, and name a rule and a fix.
+func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
+	minSeeds, maxSeeds := effort.ByTestMode(2, 20, 400), effort.ByTestMode(2, 400, 400)
+	counts := map[string]int{}
 	all := func() bool {
-		return !slices.ContainsFunc(explain.Subjects(), func(metric string) bool { return timesTold(told, metric) == 0 })
+		return !slices.ContainsFunc(explain.ExplainableMetrics(), func(metric string) bool { return countExplanations(counts, metric) == 0 })
 	}
-	for seed := uint64(1000); seed < uint64(1000+least) || seed < uint64(1000+most) && !all(); seed++ {
-		checkExplanations(t, seed, told)
+	for seed := uint64(1000); seed < uint64(1000+minSeeds) || seed < uint64(1000+maxSeeds) && !all(); seed++ {
+		checkExplanations(t, seed, counts)
 	}
-	t.Logf("%v", told)
+	t.Logf("%v", counts)
 	if !testing.Short() && !all() {
 		t.Error("a kind of loss came up in no scenario: more of them are needed")
 	}
 }
 
-// checkExplanations checks every explanation of a random scenario, and counts each in told by its metric and class.
-func checkExplanations(t *testing.T, seed uint64, told map[string]int) {
+// checkExplanations checks every explanation of a random scenario, and tallies them in counts by
+// metric and class.
+func checkExplanations(t *testing.T, seed uint64, counts map[string]int) {
 	t.Helper()
 	text, _ := swarmScenario(seed)
-	plane, err := New(parse(t, text))
+	model, err := New(mustParse(t, text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	rep, s, err := plane.NewRunner().Follow(t.Context(), 0)
+	rep, s, err := model.NewRunner().Record(t.Context(), 0)
 	if err != nil {
 		t.Errorf("seed %d: %v", seed, err)
 		return
 	}
-	for _, metric := range explain.Subjects() {
-		telling, found := explain.Tell(s, metric)
-		value := outcome{t, rep}.value(metric)
-		if counted := value > 0 && (metric != explain.Stall || value >= explain.WorthTelling.Seconds()); counted != found && metric != explain.Lag { // which is sampled
+	for _, metric := range explain.ExplainableMetrics() {
+		explanation, found := explain.Explain(s, metric)
+		value := runResult{t, rep}.value(metric)
+		if counted := value > 0 && (metric != explain.MetricStall || value >= explain.MinReportedDelay.Seconds()); counted != found && metric != explain.MetricLag { // lag is sampled, so the two may disagree
 			t.Errorf("seed %d: the ledger has %s = %g, explained: %v", seed, metric, value, found)
 		}
 		if found {
-			told[metric+": "+telling.Class]++
-			checkTelling(t, seed, s, rep, &telling)
+			counts[metric+": "+explanation.Class]++
+			checkExplanation(t, seed, s, rep, &explanation)
 		}
 	}
 }
 
-// TestExplanationsThatOnceFailed keeps seeds of the long search that found defects.
-func TestExplanationsThatOnceFailed(t *testing.T) {
-	effort.Slow(t)
+// TestExplanationRegressionSeeds reruns the seeds with which long random testing found bugs.
+func TestExplanationRegressionSeeds(t *testing.T) {
+	effort.SkipIfShort(t)
 	for _, seed := range []uint64{
 		1053, // the lost record is the copy in a retry topic
-		1313, // the network partition is one of more steps than are shown
+		1313, // the network partition is among more steps than are shown
 		1326, // a cooperative franz-go member misses a rebalance
 	} {
 		checkExplanations(t, seed, map[string]int{})
 	}
 }
 
-// TestACopyThatIsGivenUpIsNoLoss: its member reads the record again, and the ledger counts that alone.
-func TestACopyThatIsGivenUpIsNoLoss(t *testing.T) {
+// TestExpiredForwardedCopyIsNotReportedAsLoss checks that a forwarded copy that expires is not
+// explained as a loss. The consumer reads the source record again, and the ledger counts only that
+// record.
+func TestExpiredForwardedCopyIsNotReportedAsLoss(t *testing.T) {
 	t.Parallel()
 	text, _ := swarmScenario(1210)
-	_, rep, s := followed(t, parse(t, text), 0)
-	if !slices.ContainsFunc(s.Records, func(r eventlog.Record) bool { return r.End == eventlog.LostExpired && s.Producers[r.Producer].OfMember }) {
+	_, rep, s := runWithAndWithoutRecorder(t, mustParse(t, text), 0)
+	if !slices.ContainsFunc(s.Records, func(r eventlog.Record) bool {
+		return r.Outcome == eventlog.LostExpired && s.Producers[r.Producer].IsForwarder
+	}) {
 		t.Fatal("no member gives a record up: another scenario is needed")
 	}
-	if telling, found := explain.Tell(s, "records.lost.expired"); found {
-		t.Errorf("the ledger counts %g, and it is told: %s", outcome{t, rep}.value("records.lost.expired"), telling.Title)
+	if explanation, found := explain.Explain(s, "records.lost.expired"); found {
+		t.Errorf("the ledger counts %g, and it is told: %s", runResult{t, rep}.value("records.lost.expired"), explanation.Title)
 	}
 }
 
-// timesTold is how often a metric was explained.
-func timesTold(told map[string]int, metric string) int {
+// countExplanations returns how many explanations were counted for a metric.
+func countExplanations(counts map[string]int, metric string) int {
 	n := 0
-	for kind, k := range told {
+	for kind, k := range counts {
 		if strings.HasPrefix(kind, metric+":") {
 			n += k
 		}
@@ -93,8 +97,8 @@ func timesTold(told map[string]int, metric string) int {
 	return n
 }
 
-// checkTelling checks one telling against its story and the result.
-func checkTelling(t *testing.T, seed uint64, s *eventlog.Story, rep result.Replication, x *explain.Telling) {
+// checkExplanation checks one explanation against the event log and the replication's result.
+func checkExplanation(t *testing.T, seed uint64, s *eventlog.Log, rep result.Replication, x *explain.Explanation) {
 	t.Helper()
 	fail := func(format string, args ...any) {
 		t.Helper()
@@ -104,13 +108,14 @@ func checkTelling(t *testing.T, seed uint64, s *eventlog.Story, rep result.Repli
 		}
 		t.Errorf("seed %d, %s: "+format+"\n%s", append(append([]any{seed, x.Metric}, args...), text.String())...)
 	}
-	// Lag can have a cause that no rule of Kafka explains and no setting removes. It then states the cause alone.
-	explained := len(x.Rules) > 0 && len(x.Cures) > 0 || x.Metric == "lag.time" && x.Why != ""
+	// Lag can have a cause that no Kafka rule explains and no setting removes. The explanation then
+	// states only the cause.
+	explained := len(x.Rules) > 0 && len(x.Fixes) > 0 || x.Metric == "lag.time" && x.RootCause != ""
 	if x.Class == "" || x.Title == "" || !explained || len(x.Steps) < 2 {
 		fail("the story lacks a part")
 		return
 	}
-	last := -prologue
+	last := -prologueDuration
 	for i := range x.Steps {
 		if at := x.Steps[i].At; at < last || at > s.End {
 			fail("step %d is at %s, after %s, in a run that ends at %s", i+1, at, last, s.End)
@@ -118,31 +123,31 @@ func checkTelling(t *testing.T, seed uint64, s *eventlog.Story, rep result.Repli
 		}
 		last = x.Steps[i].At
 	}
-	says := func(words string) bool {
+	mentions := func(words string) bool {
 		for i := range x.Steps {
-			if strings.Contains(x.Steps[i].Words, words) {
+			if strings.Contains(x.Steps[i].Description, words) {
 				return true
 			}
 		}
 		return false
 	}
-	unclean := outcome{t, rep}.value("elections.unclean")
+	unclean := runResult{t, rep}.value("elections.unclean")
 	switch {
-	case x.Metric == "records.lost.acked" && !says("acknowledged to the producer"):
+	case x.Metric == "records.lost.acked" && !mentions("acknowledged to the producer"):
 		fail("a record that was acknowledged has no acknowledgement")
 	case x.Class == "unclean election" && unclean == 0:
 		fail("it tells of an unclean election, and there was none")
-	case (x.Class == "crash tail" || x.Class == "zombie leader") && !says("is elected") && !says("is made the leader"):
+	case (x.Class == "crash tail" || x.Class == "zombie leader") && !mentions("is elected") && !mentions("is made the leader"):
 		fail("nobody is elected")
-	case (x.Class == "machine loss") && !says("this one among them") && !says("this record"):
+	case (x.Class == "machine loss") && !mentions("this one among them") && !mentions("this record"):
 		fail("no log loses the record")
-	case x.Class == "silent leader" && !says("is paused"):
+	case x.Class == "silent leader" && !mentions("is paused"):
 		fail("no broker is paused")
-	case x.Class == "network" && !says("the network is cut") && !says("packets"):
+	case x.Class == "network" && !mentions("the network is cut") && !mentions("packets"):
 		fail("nothing is cut")
-	case x.Class == "dead leader" && !says("is killed") && !says("is lost") && !says("has stopped"):
+	case x.Class == "dead leader" && !mentions("is killed") && !mentions("is lost") && !mentions("has stopped"):
 		fail("no broker is dead")
-	case x.Metric == explain.DuplicatedConsumed && !says("processed again"):
+	case x.Metric == explain.MetricDuplicatedConsumed && !mentions("processed again"):
 		fail("nothing is processed again")
 	}
 }

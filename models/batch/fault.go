@@ -15,29 +15,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// faultState is what the faults of a run need to remember.
+// faultState holds the state of a run's faults and planned operations.
 type faultState struct {
-	active  []activeFault // by index in the spec
-	rolling []rollingState
-	tasks   []time.Duration // by group: when those of lost workers of Kafka Connect start again
+	active           []activeFault // indexed like Spec.Faults
+	rolling          []rollingRestartState
+	connectRestartAt []time.Duration // per group: when the tasks of lost Kafka Connect workers restart
 
-	moves    []move             // under way, in the order in which they were asked for
-	removed  []nodeID           // brokers
-	operator *operator.Operator // nil: there is none
-	work     tally.Operations
+	transfers      []replicaTransfer  // reassignments and replacements in progress, in request order
+	removedBrokers []nodeID           // brokers decommissioned by remove_broker
+	operator       *operator.Operator // nil if the cluster has no operator
+	operations     tally.Operations
 }
 
-// An activeFault is a fault that has begun: what it hit.
+// An activeFault holds the progress of a fault and the nodes and links that it affects.
 type activeFault struct {
-	begun bool
-	ended bool
-	nodes []nodeID
-	links []int
+	started bool
+	ended   bool
+	nodes   []nodeID
+	links   []int
 }
 
-// slowdown returns the factor of the latest slow_disk or slow_cpu fault that is still active on a
-// broker, or 1 if there is none.
-func (s *faultState) slowdown(spec *scenario.Spec, kind scenario.FaultKind, b nodeID) float64 {
+// slowdownFactor returns the factor of the latest slow_disk or slow_cpu fault that is still active
+// on a broker, or 1 if there is none.
+func (s *faultState) slowdownFactor(spec *scenario.Spec, kind scenario.FaultKind, b nodeID) float64 {
 	factor, latest := 1.0, time.Duration(-1)
 	for i := range s.active {
 		if a, f := &s.active[i], &spec.Faults[i]; f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.nodes, b) {
@@ -47,98 +47,98 @@ func (s *faultState) slowdown(spec *scenario.Spec, kind scenario.FaultKind, b no
 	return factor
 }
 
-// scheduleFaults plans every fault of the scenario.
+// scheduleFaults schedules the start of every fault in the scenario.
 func (inj *injector) scheduleFaults() {
-	for i := range inj.plan.spec.Faults {
-		inj.engine.Schedule(sim.Time(prologue).Add(inj.plan.spec.Faults[i].At), evFault, sim.Entity(i), 0)
+	for i := range inj.topology.spec.Faults {
+		inj.engine.Schedule(sim.Time(prologueDuration).Add(inj.topology.spec.Faults[i].At), evFaultStart, sim.Entity(i), 0)
 	}
 }
 
-// onFault begins a fault: its target is resolved now.
-func (inj *injector) onFault(now sim.Time, i int32) {
-	f := &inj.plan.spec.Faults[i]
-	if f.Kind == scenario.AddPartitions && inj.cluster.control.active < 0 { // whoever adds them asks until it is done
-		inj.engine.Schedule(now.Add(time.Second), evFault, sim.Entity(i), 0)
+// onFaultStart resolves a fault's target and injects the fault.
+func (inj *injector) onFaultStart(now sim.Time, i int32) {
+	f := &inj.topology.spec.Faults[i]
+	if f.Kind == scenario.AddPartitions && inj.cluster.controlPlane.active < 0 { // the admin client retries until a controller is active
+		inj.engine.Schedule(now.Add(time.Second), evFaultStart, sim.Entity(i), 0)
 		return
 	}
 	if f.Move != nil {
-		inj.beginMove(now, i, f)
+		inj.beginTransfer(now, i, f)
 		return
 	}
 	a := &inj.faults.active[i]
-	a.begun = true
+	a.started = true
 	if f.Kind == scenario.NodeLoss {
-		inj.loseNode(now, i, f, a)
+		inj.injectNodeLoss(now, i, f, a)
 		return
 	}
-	switch f.Kind.Traits().Hits { //nolint:exhaustive // the others have nodes
-	case scenario.Links:
+	switch f.Kind.Traits().Scope { //nolint:exhaustive // the others have nodes
+	case scenario.AffectsNetwork:
 		inj.beginLinkFault(now, i, f, a)
-	case scenario.Services:
-		inj.clients.changeServices(now, f, true)
+	case scenario.AffectsServices:
+		inj.clients.applyServiceFault(now, f, true)
 	default:
-		nodes, why := inj.resolve(f, &f.Target)
-		if why != "" {
-			inj.skip(i, f, why)
+		nodes, reason := inj.resolveTarget(f, &f.Target)
+		if reason != "" {
+			inj.warnFaultSkipped(i, f, reason)
 			return
 		}
 		a.nodes = nodes
 		if f.Kind == scenario.RollingRestart {
-			inj.tellFault(now, i, nodeID(eventlog.Nobody), true)
-			inj.beginRolling(now, i, f)
+			inj.recordFault(now, i, nodeID(eventlog.None), true)
+			inj.beginRollingRestart(now, i, f)
 		} else {
 			for _, n := range nodes {
-				inj.tellFault(now, i, n, true)
-				inj.hit(now, f, n)
+				inj.recordFault(now, i, n, true)
+				inj.injectFault(now, f, n)
 			}
-			inj.servers.noteQuorumGone(f)
+			inj.servers.warnIfQuorumLost(f)
 		}
 	}
 	if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart && f.Kind != scenario.ConfigChange {
-		inj.engine.Schedule(now.Add(f.Duration), evHeal, sim.Entity(i), 0)
+		inj.engine.Schedule(now.Add(f.Duration), evFaultEnd, sim.Entity(i), 0)
 	}
 }
 
-// skip says that a fault has found nobody whom it can hit. Of those that come at random a run says
-// it once, as they are many and nobody has written them down.
-func (inj *injector) skip(i int32, f *scenario.Fault, why string) {
-	if f.Drawn {
-		inj.warn(scenario.SkippedAtRandom)
+// warnFaultSkipped warns that a fault was skipped because it had no valid target. Random faults
+// share a single warning, because they are numerous and do not appear in the scenario file.
+func (inj *injector) warnFaultSkipped(i int32, f *scenario.Fault, reason string) {
+	if f.IsSampled {
+		inj.warn(scenario.SkippedRandomFaultsWarning)
 		return
 	}
-	inj.warn(fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, why))
+	inj.warn(fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason))
 }
 
-// hit does one fault to one node.
-func (inj *injector) hit(now sim.Time, f *scenario.Fault, n nodeID) {
+// injectFault applies a fault to one node.
+func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 	switch f.Kind { //nolint:exhaustive // the others do not come here
 	case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss:
 		inj.crashServer(now, n, f.Kind != scenario.BrokerCrash)
 	case scenario.DiskLoss:
-		inj.cluster.noteFault(now, n)
+		inj.cluster.trackBrokerFailure(now, n)
 		inj.servers.crashBroker(now, n, false)
-		inj.wipe(n)
+		inj.wipeDisk(n)
 	case scenario.BrokerStop:
-		inj.cluster.noteFault(now, n)
+		inj.cluster.trackBrokerFailure(now, n)
 		inj.servers.stopBroker(now, n)
 	case scenario.BrokerPause:
-		inj.cluster.noteFault(now, n)
-		inj.net.freeze(now, n)
-		inj.tellLife(now, n, eventlog.Froze)
-		inj.cluster.noteBroker(now, n)
-		inj.servers.voterDown(now, n, controller.VoterSilent)
+		inj.cluster.trackBrokerFailure(now, n)
+		inj.net.pauseProcess(now, n)
+		inj.recordProcessEvent(now, n, eventlog.Paused)
+		inj.cluster.updateBrokerAvailability(now, n)
+		inj.servers.onVoterDown(now, n, controller.VoterUnreachable)
 	case scenario.SlowDisk:
-		inj.net.machines.host.Slow(now, int(n), f.Factor)
+		inj.net.machines.host.SetDiskSlowdown(now, int(n), f.Factor)
 	case scenario.SlowCPU:
-		inj.net.machines.host.SlowCPU(int(n), f.Factor)
+		inj.net.machines.host.SetCPUSlowdown(int(n), f.Factor)
 	case scenario.ControllerCrash:
 		inj.crashServer(now, n, false)
 	case scenario.ConsumerCrash:
 		inj.clients.crashMember(now, inj.memberOf(n))
-		inj.moveTask(now, f, n)
+		inj.rescheduleConnectTask(now, f, n)
 	case scenario.ConsumerStop:
 		inj.clients.stopMember(now, inj.memberOf(n))
-		inj.moveTask(now, f, n)
+		inj.rescheduleConnectTask(now, f, n)
 	case scenario.GroupSwitch:
 		inj.clients.stopMember(now, inj.memberOf(n))
 	case scenario.ConsumerPause:
@@ -146,9 +146,9 @@ func (inj *injector) hit(now sim.Time, f *scenario.Fault, n nodeID) {
 	case scenario.ProducerCrash:
 		inj.clients.crashProducer(now, inj.producerOf(n))
 	case scenario.SlowDownstream:
-		inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.slow(f.Factor) })
+		inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.addSlowdown(f.Factor) })
 	case scenario.ConfigChange:
-		inj.changeConfig(now, f)
+		inj.changeTopicConfig(now, f)
 	case scenario.AddPartitions:
 		inj.addPartitions(now, f.Topic, f.Partitions)
 	default:
@@ -156,41 +156,41 @@ func (inj *injector) hit(now sim.Time, f *scenario.Fault, n nodeID) {
 	}
 }
 
-// onHeal ends a fault.
-func (inj *injector) onHeal(now sim.Time, i int32) {
-	f := &inj.plan.spec.Faults[i]
+// onFaultEnd ends a fault and restores the nodes or links that it affected.
+func (inj *injector) onFaultEnd(now sim.Time, i int32) {
+	f := &inj.topology.spec.Faults[i]
 	a := &inj.faults.active[i]
 	if len(a.links) > 0 {
-		inj.tellFault(now, i, nodeID(eventlog.Nobody), false)
+		inj.recordFault(now, i, nodeID(eventlog.None), false)
 		inj.healLinks(now, f, a)
 		return
 	}
-	if f.Kind.Traits().Hits == scenario.Services {
-		inj.clients.changeServices(now, f, false)
+	if f.Kind.Traits().Scope == scenario.AffectsServices {
+		inj.clients.applyServiceFault(now, f, false)
 		return
 	}
 	if f.Switch != nil && !inj.switchGroup(now, f, a.nodes) {
-		inj.engine.Schedule(now.Add(tickStep), evHeal, sim.Entity(i), 0)
+		inj.engine.Schedule(now.Add(sampleInterval), evFaultEnd, sim.Entity(i), 0)
 		return
 	}
 	a.ended = true
 	for _, n := range a.nodes {
-		inj.tellFault(now, i, n, false)
+		inj.recordFault(now, i, n, false)
 		switch f.Kind {
 		case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.BrokerStop, scenario.ControllerCrash:
 			inj.restartServer(now, n)
 		case scenario.BrokerPause:
 			inj.resumeBroker(now, n)
 		case scenario.SlowDisk:
-			inj.net.machines.host.Slow(now, int(n), inj.faults.slowdown(inj.plan.spec, f.Kind, n))
+			inj.net.machines.host.SetDiskSlowdown(now, int(n), inj.faults.slowdownFactor(inj.topology.spec, f.Kind, n))
 		case scenario.SlowCPU:
-			inj.net.machines.host.SlowCPU(int(n), inj.faults.slowdown(inj.plan.spec, f.Kind, n))
+			inj.net.machines.host.SetCPUSlowdown(int(n), inj.faults.slowdownFactor(inj.topology.spec, f.Kind, n))
 		case scenario.ConsumerCrash, scenario.ConsumerStop:
-			if i := inj.memberOf(n); !inj.groupOf(i).MovesTasks() {
+			if i := inj.memberOf(n); !inj.groupOf(i).CanReassignConnectTasks() {
 				inj.clients.restartMember(now, i)
 			}
 		case scenario.NodeLoss:
-			inj.replaceMember(now, inj.memberOf(n))
+			inj.rescheduleMember(now, inj.memberOf(n))
 		case scenario.GroupSwitch:
 			inj.clients.restartMember(now, inj.memberOf(n))
 		case scenario.ConsumerPause:
@@ -198,7 +198,7 @@ func (inj *injector) onHeal(now sim.Time, i int32) {
 		case scenario.ProducerCrash:
 			inj.clients.restartProducer(now, inj.producerOf(n))
 		case scenario.SlowDownstream:
-			inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.heal(f.Factor) })
+			inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.removeSlowdown(f.Factor) })
 		case scenario.ConfigChange, scenario.AddPartitions, scenario.RollingRestart, scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss, scenario.Evacuation,
 			scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors,
 			scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker, scenario.ReplaceBroker:
@@ -206,94 +206,95 @@ func (inj *injector) onHeal(now sim.Time, i int32) {
 	}
 }
 
-// resumeBroker lets a frozen broker go on.
+// resumeBroker resumes a paused broker.
 func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 	if !inj.net.processes[b].paused {
 		return
 	}
-	silent := now.Sub(inj.net.processes[b].pausedAt)
-	inj.net.thaw(now, b)
-	inj.tellLife(now, b, eventlog.Resumed)
-	inj.servers.voterUp(now, b)
-	inj.cluster.noteHealed(now, b)
-	inj.cluster.noteBroker(now, b)
-	if inj.net.brokers[b].stuckMeta {
+	pausedFor := now.Sub(inj.net.processes[b].pausedAt)
+	inj.net.resumeProcess(now, b)
+	inj.recordProcessEvent(now, b, eventlog.Resumed)
+	inj.servers.onVoterUp(now, b)
+	inj.cluster.trackBrokerRecovery(now, b)
+	inj.cluster.updateBrokerAvailability(now, b)
+	if inj.net.brokers[b].metadataStalled {
 		at := now
-		if silent > inj.plan.cluster.Config.QuorumFetchTimeout {
-			// Its open fetch has timed out meanwhile: the connection is closed and
-			// set up again.
-			at = at.Add(inj.net.netStreams[b].UniformDuration(quorumReconnect*8/10, quorumReconnect*12/10))
+		if pausedFor > inj.topology.cluster.Config.QuorumFetchTimeout {
+			// The broker's pending metadata fetch has timed out during the pause, so it has to
+			// reconnect.
+			at = at.Add(inj.net.netStreams[b].UniformDuration(quorumReconnectBackoff*8/10, quorumReconnectBackoff*12/10))
 			for range 4 {
-				at = at.Add(inj.net.delayBetween(b, nodeID(inj.plan.voters[0]), int32(b)))
+				at = at.Add(inj.net.drawOneWayDelay(b, nodeID(inj.topology.voters[0]), int32(b)))
 			}
 		}
-		inj.scheduleCatchUp(at, b)
+		inj.scheduleMetadataCatchUp(at, b)
 	}
 	for f := inj.servers.fetcherBetween(b, 0, 0); f < inj.servers.fetcherBetween(b+1, 0, 0); f++ {
-		inj.servers.tryFetch(now, f)
+		inj.servers.maybeSendReplicaFetch(now, f)
 	}
 }
 
-// quorumReconnect is the back-off before a broker reconnects to the quorum
+// quorumReconnectBackoff is the delay before a broker reconnects to the controller quorum
 // (KafkaRaftManager.buildNetworkClient, reconnectBackoffMs).
-const quorumReconnect = 50 * time.Millisecond
+const quorumReconnectBackoff = 50 * time.Millisecond
 
-// scheduleCatchUp brings a broker that missed metadata up to date: what its open
-// fetch had brought is applied first, then a fetch brings the rest and another
-// round its commit.
-func (inj *injector) scheduleCatchUp(at sim.Time, b nodeID) {
-	if inj.cluster.control.active < 0 {
-		inj.net.brokers[b].stuckSince = at
-		return // activate will look at it again
+// scheduleMetadataCatchUp schedules a broker's catch-up on the metadata that it missed. The broker
+// first applies the response to its pending fetch, then fetches the remaining records, and learns
+// in one more round trip that they are committed.
+func (inj *injector) scheduleMetadataCatchUp(at sim.Time, b nodeID) {
+	if inj.cluster.controlPlane.active < 0 {
+		inj.net.brokers[b].metadataStalledAt = at
+		return // there is no active controller to fetch from
 	}
-	delay := 2 * inj.net.machines.applyTime(int(b))
+	delay := 2 * inj.net.machines.drawMetadataApplyTime(int(b))
 	for range 4 {
-		delay += inj.net.delayBetween(inj.cluster.control.active, b, int32(b))
+		delay += inj.net.drawOneWayDelay(inj.cluster.controlPlane.active, b, int32(b))
 	}
-	inj.engine.Schedule(at.Add(delay), evMetaCatchUp, b, int64(inj.net.processes[b].inc))
+	inj.engine.Schedule(at.Add(delay), evMetadataCatchUp, b, int64(inj.net.processes[b].incarnation))
 }
 
-// onMetaCatchUp applies what a broker missed, unless it is cut off again.
-func (inj *injector) onMetaCatchUp(now sim.Time, b nodeID) {
+// onMetadataCatchUp applies the metadata that a broker missed, unless it has lost contact with the
+// controller again.
+func (inj *injector) onMetadataCatchUp(now sim.Time, b nodeID) {
 	br := &inj.net.brokers[b]
-	if !br.ready || !br.stuckMeta {
+	if !br.logsLoaded || !br.metadataStalled {
 		return
 	}
-	if inj.cluster.control.active < 0 || !inj.net.reachable(b, inj.cluster.control.active) {
+	if inj.cluster.controlPlane.active < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.active) {
 		return
 	}
-	inj.servers.catchUp(now, b)
+	inj.servers.catchUpMetadata(now, b)
 }
 
-// crashServer kills a broker or a dedicated controller, or takes its machine away.
-// A controller loses nothing with it: it syncs its log before it answers.
-func (inj *injector) crashServer(now sim.Time, n nodeID, machine bool) {
-	if int(n) < inj.plan.brokers {
-		inj.cluster.noteFault(now, n)
-		inj.servers.crashBroker(now, n, machine)
+// crashServer kills a broker or dedicated controller, and its machine too if machineLost is set. A
+// controller loses no data, because it syncs its log before responding.
+func (inj *injector) crashServer(now sim.Time, n nodeID, machineLost bool) {
+	if int(n) < inj.topology.brokerCount {
+		inj.cluster.trackBrokerFailure(now, n)
+		inj.servers.crashBroker(now, n, machineLost)
 		return
 	}
-	inj.net.die(now, n, machine)
-	inj.tellLife(now, n, eventlog.Died)
-	inj.servers.voterDown(now, n, controller.VoterCrashed)
+	inj.net.killProcess(now, n, machineLost)
+	inj.recordProcessEvent(now, n, eventlog.Killed)
+	inj.servers.onVoterDown(now, n, controller.VoterCrashed)
 }
 
-// restartServer starts it again.
+// restartServer restarts a broker or dedicated controller.
 func (inj *injector) restartServer(now sim.Time, n nodeID) {
-	if int(n) < inj.plan.brokers {
-		inj.servers.bringBack(now, n)
+	if int(n) < inj.topology.brokerCount {
+		inj.servers.restartBroker(now, n)
 		return
 	}
 	if !inj.net.processes[n].up {
 		inj.servers.startController(now, n)
-		inj.tellLife(now, n, eventlog.Started)
+		inj.recordProcessEvent(now, n, eventlog.Started)
 	}
 }
 
-// changeConfig gives a topic other settings: what the controllers use at once, and
-// min.insync.replicas of each broker with its metadata. Without an active controller
-// nothing is committed: whoever changes a setting asks until there is one.
-func (inj *injector) changeConfig(now sim.Time, f *scenario.Fault) {
+// changeTopicConfig applies a config_change fault to a topic. Settings used by the controller take
+// effect immediately, and min.insync.replicas reaches each broker through the metadata. Without an
+// active controller, the change is committed once there is one, as if the admin client retried.
+func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 	config := &inj.topicConfig[f.Topic]
 	for _, c := range f.Change {
 		if err := kafkaconfig.ApplyTopicSetting(config, c.Name, c.Value); err != nil {
@@ -301,117 +302,117 @@ func (inj *injector) changeConfig(now sim.Time, f *scenario.Fault) {
 			return
 		}
 	}
-	t := &inj.plan.topics[f.Topic]
-	inj.servers.changes = inj.cluster.control.machine.SetTopicConfig(
-		controller.PartitionRange{First: t.first, End: t.first + kafka.PartitionID(t.count)},
-		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection}, inj.servers.changes[:0])
-	inj.servers.writeControl(now, noMessage)
+	t := &inj.topology.topics[f.Topic]
+	inj.servers.pendingChanges = inj.cluster.controlPlane.stateMachine.SetTopicConfig(
+		controller.PartitionRange{First: t.firstPartition, End: t.firstPartition + kafka.PartitionID(t.partitionCount)},
+		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection}, inj.servers.pendingChanges[:0])
+	inj.servers.appendMetadata(now, noMessage)
 }
 
-// wipe destroys a broker's logs.
-func (inj *injector) wipe(b nodeID) {
+// wipeDisk destroys all logs of a broker.
+func (inj *injector) wipeDisk(b nodeID) {
 	br := &inj.net.brokers[b]
-	br.wiped, br.marker = true, marker{}
-	inj.cluster.lossy[b], inj.cluster.anyLossy = true, true
-	for _, r := range inj.cluster.hosts[b] {
+	br.diskWiped, br.shutdownFile = true, cleanShutdownFile{}
+	inj.cluster.lostData[b], inj.cluster.anyBrokerLostData = true, true
+	for _, r := range inj.cluster.brokerReplicas[b] {
 		rep := &inj.cluster.replicas[r]
-		if rep.log.end > 0 { // without its records too: the next offset is 0 again
-			inj.cluster.noteLostCopy(r)
+		if rep.log.end > 0 { // even an empty log loses its offsets, which restart at 0
+			inj.cluster.countReplicaLoss(r)
 		}
 		if rep.log.end > rep.log.start {
-			inj.cluster.noteCopySpan(rep.partition, 0, inj.engine.Now())
+			inj.cluster.trackReplicaDataLoss(rep.partition, 0, inj.engine.Now())
 		}
 		end := rep.log.end
 		rep.log.reset(0, 0)
-		inj.tellCut(r, end, eventlog.Wiped)
-		rep.hw, rep.checkpoint = 0, 0
+		inj.recordTruncation(r, end, eventlog.DisksLost)
+		rep.hw, rep.checkpointedHW = 0, 0
 	}
 }
 
-// healLinks ends a link fault.
+// healLinks removes a network fault from the links that it affects.
 func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *activeFault) {
 	for _, l := range a.links {
-		inj.net.links[l].change(f, -1)
+		inj.net.links[l].apply(f, -1)
 	}
-	if cuts(f) {
+	if blocksAllTraffic(f) {
 		for b := range inj.net.brokers {
-			inj.reconnectBeats(now, nodeID(b), a.links)
+			inj.reconnectHeartbeatChannel(now, nodeID(b), a.links)
 		}
-		inj.servers.releaseStuck(now)
-		inj.afterCut(now)
+		inj.servers.releaseBlockedMessages(now)
+		inj.onConnectivityChanged(now)
 		for b := range inj.net.brokers {
 			inj.reconnectMetadata(now, nodeID(b))
 		}
 	}
 	a.links = nil
-	inj.net.linkFaults--
+	inj.net.linkFaultCount--
 }
 
-// reconnectBeats finds the moment at which a broker's heartbeats get through to a controller
-// from which healed links had cut it off. It tries to connect only while one waits for that:
-// for an interval, after which the next one is an interval away
+// reconnectHeartbeatChannel computes when a broker's heartbeats reach the controller again after
+// the links in healed are restored. The broker tries to connect only while a heartbeat is pending,
+// which lasts one interval and is followed by a pause of one interval
 // (NodeToControllerRequestThread.generateRequests; kafka.md J.5).
-func (inj *injector) reconnectBeats(now sim.Time, b nodeID, healed []int) {
+func (inj *injector) reconnectHeartbeatChannel(now sim.Time, b nodeID, healed []int) {
 	br := &inj.net.brokers[b]
-	c := br.controllers[beatChannel]
-	if !br.broken[beatChannel] || br.dialed[beatChannel] == sim.Never || !slices.Contains(healed, inj.net.link(b, c)) || !inj.net.reachable(b, c) {
+	c := br.controllers[heartbeatChannel]
+	if !br.channelFailed[heartbeatChannel] || br.reconnectingSince[heartbeatChannel] == sim.Never || !slices.Contains(healed, inj.net.linkIndex(b, c)) || !inj.net.canReach(b, c) {
 		return
 	}
-	br.opens = inj.net.reconnects(int32(b), b, br.dialed[beatChannel], now, 2*inj.plan.cluster.Config.HeartbeatInterval)
+	br.heartbeatReconnectAt = inj.net.reconnectTime(int32(b), b, br.reconnectingSince[heartbeatChannel], now, 2*inj.topology.cluster.Config.HeartbeatInterval)
 }
 
-// reconnectMetadata finds the moment at which a broker that was cut off from the
-// active controller hears from it again. Its open fetch was given up after the
-// quorum's fetch timeout; since then it has been trying to connect (kafka.md J.5).
+// reconnectMetadata schedules the metadata catch-up of a broker that was partitioned from the
+// active controller. Its pending fetch failed after the quorum fetch timeout, and it has been
+// trying to reconnect since then (kafka.md J.5).
 func (inj *injector) reconnectMetadata(now sim.Time, b nodeID) {
 	br := &inj.net.brokers[b]
-	if !br.stuckMeta || inj.cluster.control.active < 0 || !inj.net.reachable(b, inj.cluster.control.active) || inj.net.processes[b].paused || !inj.net.processes[b].up {
+	if !br.metadataStalled || inj.cluster.controlPlane.active < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.active) || inj.net.processes[b].paused || !inj.net.processes[b].up {
 		return
 	}
-	inj.cluster.noteHealed(now, b)
-	at := br.stuckSince.Add(inj.plan.cluster.Config.QuorumFetchTimeout)
-	inj.scheduleCatchUp(inj.net.reconnects(int32(b), b, at, now, 0), b)
+	inj.cluster.trackBrokerRecovery(now, b)
+	at := br.metadataStalledAt.Add(inj.topology.cluster.Config.QuorumFetchTimeout)
+	inj.scheduleMetadataCatchUp(inj.net.reconnectTime(int32(b), b, at, now, 0), b)
 }
 
-// afterCut lets the controllers' quorum and the measures of availability follow a
-// change of the cuts.
-func (inj *injector) afterCut(now sim.Time) {
-	for k, v := range inj.plan.voters {
-		cut := inj.servers.cutOff(k)
-		if cut == inj.cluster.voterCut[k] || !inj.net.processes[v].votes {
+// onConnectivityChanged updates the controller quorum and the availability metrics after a network
+// partition starts or heals.
+func (inj *injector) onConnectivityChanged(now sim.Time) {
+	for k, v := range inj.topology.voters {
+		isolated := inj.servers.isVoterIsolated(k)
+		if isolated == inj.cluster.voterIsolated[k] || !inj.net.processes[v].voting {
 			continue
 		}
-		inj.cluster.voterCut[k] = cut
-		if cut {
-			inj.servers.voterDown(now, nodeID(v), controller.VoterSilent)
+		inj.cluster.voterIsolated[k] = isolated
+		if isolated {
+			inj.servers.onVoterDown(now, nodeID(v), controller.VoterUnreachable)
 		} else {
-			inj.servers.voterUp(now, nodeID(v))
+			inj.servers.onVoterUp(now, nodeID(v))
 		}
 	}
 	for b := range inj.net.brokers {
-		if inj.cluster.control.active >= 0 && !inj.net.reachable(nodeID(b), inj.cluster.control.active) && inj.net.processes[b].up {
-			if br := &inj.net.brokers[b]; !br.stuckMeta {
-				br.stuckMeta, br.stuckSince = true, now
+		if inj.cluster.controlPlane.active >= 0 && !inj.net.canReach(nodeID(b), inj.cluster.controlPlane.active) && inj.net.processes[b].up {
+			if br := &inj.net.brokers[b]; !br.metadataStalled {
+				br.metadataStalled, br.metadataStalledAt = true, now
 			}
-			inj.cluster.noteFault(now, nodeID(b))
+			inj.cluster.trackBrokerFailure(now, nodeID(b))
 		}
-		inj.cluster.noteBroker(now, nodeID(b))
+		inj.cluster.updateBrokerAvailability(now, nodeID(b))
 	}
 }
 
-// addPartitions lets a topic have so many partitions.
+// addPartitions increases a topic's number of partitions to count.
 func (inj *injector) addPartitions(now sim.Time, topic, count int) {
-	t := &inj.plan.topics[topic]
-	for n := inj.existing[topic]; n < count; n++ {
-		p := t.first + kafka.PartitionID(n)
-		inj.cluster.reassess(now, p)
-		v := &inj.cluster.observed.partitions[p]
-		v.leaderlessTime, v.underReplicatedTime, v.underMinTime, v.unavailableTime = 0, 0, 0, 0
+	t := &inj.topology.topics[topic]
+	for n := inj.visiblePartitions[topic]; n < count; n++ {
+		p := t.firstPartition + kafka.PartitionID(n)
+		inj.cluster.updateAvailability(now, p)
+		v := &inj.cluster.metrics.partitions[p]
+		v.leaderlessTime, v.underReplicatedTime, v.underMinISRTime, v.unavailableTime = 0, 0, 0, 0
 	}
-	inj.existing[topic] = max(inj.existing[topic], count)
-	for g := range inj.plan.groups {
-		if slices.Contains(inj.plan.spec.Groups[g].Topics, topic) {
-			inj.cluster.consumers.groups[g].machine.OnTopics(inj.clients.existingOf(g))
+	inj.visiblePartitions[topic] = max(inj.visiblePartitions[topic], count)
+	for g := range inj.topology.groups {
+		if slices.Contains(inj.topology.spec.Groups[g].Topics, topic) {
+			inj.cluster.consumers.groups[g].stateMachine.OnTopicMetadata(inj.clients.currentPartitionCounts(g))
 		}
 	}
 }

@@ -10,33 +10,33 @@ import (
 
 // A linkSide is one side of a network fault.
 type linkSide struct {
-	nodes      []nodeID // ascending, so servers come first
-	allClients bool     // the scenario names the clients as a whole
+	nodes      []nodeID // in ascending order, so servers come first
+	allClients bool     // the fault targets all clients
 }
 
 // beginLinkFault blocks or degrades the links between the two sides of a fault. A link belongs to
 // a node and not to its process, so the fault also applies to a client that starts later.
 func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
-	sides, why := inj.sides(now, f)
-	if why != "" {
-		inj.skip(i, f, why)
+	sides, reason := inj.resolveSides(now, f)
+	if reason != "" {
+		inj.warnFaultSkipped(i, f, reason)
 		return
 	}
 	if a.links = inj.linksBetween(sides); len(a.links) == 0 {
-		inj.skip(i, f, "no connection runs between its two sides; clients connect only to brokers")
+		inj.warnFaultSkipped(i, f, "no connection runs between its two sides; clients connect only to brokers")
 		return
 	}
 	if inj.net.links == nil {
-		inj.net.links = make([]linkFault, inj.plan.nodes*inj.plan.servers)
+		inj.net.links = make([]linkFault, inj.topology.nodeCount*inj.topology.serverCount)
 	}
-	inj.tellLinkFault(now, i, sides)
+	inj.recordLinkFault(now, i, sides)
 	for _, l := range a.links {
-		inj.net.links[l].change(f, 1)
+		inj.net.links[l].apply(f, 1)
 	}
-	inj.net.linkFaults++
-	if cuts(f) {
-		inj.scraper.cut(i, sides)
-		inj.afterCut(now)
+	inj.net.linkFaultCount++
+	if blocksAllTraffic(f) {
+		inj.scraper.onNetworkPartition(i, sides)
+		inj.onConnectivityChanged(now)
 	}
 }
 
@@ -44,12 +44,12 @@ func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a 
 func (inj *injector) linksBetween(sides [2]linkSide) (links []int) {
 	for s := range sides {
 		for _, server := range sides[s].nodes {
-			if inj.net.client(server) {
+			if inj.net.isClient(server) {
 				break
 			}
 			for _, other := range sides[1-s].nodes {
 				if other != server {
-					links = append(links, inj.net.link(server, other))
+					links = append(links, inj.net.linkIndex(server, other))
 				}
 			}
 		}
@@ -58,38 +58,38 @@ func (inj *injector) linksBetween(sides [2]linkSide) (links []int) {
 	return slices.Compact(links)
 }
 
-// sides resolves the two sides of a network fault, or returns why a target names no node. A fault
-// with a single target has all other nodes on its second side.
-func (inj *injector) sides(now sim.Time, f *scenario.Fault) (sides [2]linkSide, why string) {
+// resolveSides returns the two sides of a network fault, or the reason why a target matches no
+// node. A fault with a single target has all other nodes on its second side.
+func (inj *injector) resolveSides(now sim.Time, f *scenario.Fault) (sides [2]linkSide, reason string) {
 	if len(f.Between[0]) > 0 {
-		if sides[0], why = inj.side(now, f, f.Between[0]); why == "" {
-			sides[1], why = inj.side(now, f, f.Between[1])
+		if sides[0], reason = inj.resolveSide(now, f, f.Between[0]); reason == "" {
+			sides[1], reason = inj.resolveSide(now, f, f.Between[1])
 		}
-		return sides, why
+		return sides, reason
 	}
-	sides[0], why = inj.side(now, f, []scenario.Target{f.Target})
+	sides[0], reason = inj.resolveSide(now, f, []scenario.Target{f.Target})
 	sides[1].allClients = !sides[0].allClients && !f.Target.NamesClients()
-	for n := range nodeID(inj.plan.nodes) {
+	for n := range nodeID(inj.topology.nodeCount) {
 		if _, named := slices.BinarySearch(sides[0].nodes, n); !named {
 			sides[1].nodes = append(sides[1].nodes, n)
 		}
 	}
-	return sides, why
+	return sides, reason
 }
 
-// side resolves the targets on one side of a network fault.
-func (inj *injector) side(now sim.Time, f *scenario.Fault, targets []scenario.Target) (side linkSide, why string) {
+// resolveSide returns the nodes that the targets on one side of a network fault refer to.
+func (inj *injector) resolveSide(now sim.Time, f *scenario.Fault, targets []scenario.Target) (side linkSide, reason string) {
 	for k := range targets {
-		named, why := inj.endpoints(now, f, &targets[k])
-		if why != "" {
-			return side, why
+		named, reason := inj.resolveEndpoints(now, f, &targets[k])
+		if reason != "" {
+			return side, reason
 		}
 		side.allClients = side.allClients || targets[k].Kind == scenario.TargetClients
 		side.nodes = append(side.nodes, named...)
 		for _, n := range named {
 			// A member that forwards or retries records has a producer in the same process.
-			if i := inj.memberOf(n); i >= 0 && inj.plan.members[i].writer >= 0 {
-				side.nodes = append(side.nodes, inj.producerNode(inj.plan.members[i].writer))
+			if i := inj.memberOf(n); i >= 0 && inj.topology.members[i].producer >= 0 {
+				side.nodes = append(side.nodes, inj.producerNode(inj.topology.members[i].producer))
 			}
 		}
 	}
@@ -98,29 +98,30 @@ func (inj *injector) side(now sim.Time, f *scenario.Fault, targets []scenario.Ta
 	return side, ""
 }
 
-// endpoints returns the nodes that one target of a network fault names, or why there are none.
-func (inj *injector) endpoints(now sim.Time, f *scenario.Fault, t *scenario.Target) (named []nodeID, why string) {
+// resolveEndpoints returns the nodes that one target of a network fault refers to, or the reason
+// why there are none.
+func (inj *injector) resolveEndpoints(now sim.Time, f *scenario.Fault, t *scenario.Target) (named []nodeID, reason string) {
 	switch t.Kind { //nolint:exhaustive // the other targets mean the same for every kind of fault
 	case scenario.TargetClients:
-		for n := inj.plan.servers; n < inj.plan.nodes; n++ {
+		for n := inj.topology.serverCount; n < inj.topology.nodeCount; n++ {
 			named = append(named, nodeID(n))
 		}
 	case scenario.TargetService:
 		// A service connects to Kafka through the producer that it publishes with, if it has one.
-		if producer := inj.plan.spec.Services[t.Service].Publishes; producer != nil {
-			named = inj.named(f, &scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
+		if producer := inj.topology.spec.Services[t.Service].Publishes; producer != nil {
+			named = inj.targetProducersOrRack(f, &scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
 		}
 	case scenario.TargetNode:
-		for _, m := range inj.cluster.consumers.nodes.Colocated(now, t.Group) {
-			for number := range inj.plan.spec.Groups[m.Group].ConsumersOf(m.Number) {
+		for _, m := range inj.cluster.consumers.nodePools.ColocatedMembers(now, t.Group) {
+			for number := range inj.topology.spec.Groups[m.Group].ConsumersOf(m.Index) {
 				named = append(named, inj.nodeOfMember(m.Group, number))
 			}
 		}
 		if len(named) == 0 {
-			why = nodes.Nowhere
+			reason = nodes.NoNodeReason
 		}
 	default:
-		return inj.resolve(f, t)
+		return inj.resolveTarget(f, t)
 	}
-	return named, why
+	return named, reason
 }

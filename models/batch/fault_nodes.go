@@ -6,47 +6,50 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// loseNode kills the members of a node. The fault ends when they ask for room elsewhere.
-func (inj *injector) loseNode(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
-	lost, again := inj.cluster.consumers.nodes.Lose(now, f)
+// injectNodeLoss kills the consumers on a Kubernetes node. The fault ends when their pods are due
+// to be rescheduled.
+func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
+	lost, rescheduleAt := inj.cluster.consumers.nodePools.LoseNode(now, f)
 	if len(lost) == 0 {
-		inj.skip(i, f, nodes.Nowhere)
+		inj.warnFaultSkipped(i, f, nodes.NoNodeReason)
 		return
 	}
 	for _, m := range lost {
-		for number := range inj.plan.spec.Groups[m.Group].ConsumersOf(m.Number) {
+		for number := range inj.topology.spec.Groups[m.Group].ConsumersOf(m.Index) {
 			n := inj.nodeOfMember(m.Group, number)
 			a.nodes = append(a.nodes, n)
-			inj.cluster.consumers.scaling[m.Group].joins[number] = sim.Never
-			inj.tellFault(now, i, n, true)
+			inj.cluster.consumers.scaling[m.Group].startedAt[number] = sim.Never
+			inj.recordFault(now, i, n, true)
 			if p := &inj.net.processes[n]; p.paused {
-				inj.clients.replanWork(p.pausedAt, now, inj.memberOf(n))
+				inj.clients.rescheduleProcessing(p.pausedAt, now, inj.memberOf(n))
 			}
 			inj.clients.crashMember(now, inj.memberOf(n))
 		}
 	}
-	inj.engine.Schedule(again, evHeal, sim.Entity(i), 0)
+	inj.engine.Schedule(rescheduleAt, evFaultEnd, sim.Entity(i), 0)
 }
 
-// replaceMember finds room for a member that has lost its node, if it is still wanted.
-func (inj *injector) replaceMember(now sim.Time, i memberID) {
+// rescheduleMember requests a new node for a consumer that lost its own, if the group still needs
+// the consumer.
+func (inj *injector) rescheduleMember(now sim.Time, i memberID) {
 	x := &inj.cluster.consumers.members[i]
-	if s := &inj.cluster.consumers.scaling[x.group]; x.number < s.members && s.joins[x.number] == sim.Never {
-		m := nodes.Member{Group: x.group, Number: inj.groupOf(i).PodOf(x.number)}
-		inj.startAt(inj.cluster.consumers.nodes.Ask(now, m), m)
+	if s := &inj.cluster.consumers.scaling[x.group]; x.number < s.desiredMembers && s.startedAt[x.number] == sim.Never {
+		m := nodes.Member{Group: x.group, Index: inj.groupOf(i).PodOf(x.number)}
+		inj.startPod(inj.cluster.consumers.nodePools.Schedule(now, m), m)
 	}
 }
 
-// startAt starts the consumers of a pod when there is room for it.
-func (inj *injector) startAt(room sim.Time, m nodes.Member) {
-	g := &inj.plan.spec.Groups[m.Group]
-	joins := room.Add(g.Startup)
-	for number := range g.ConsumersOf(m.Number) {
-		inj.cluster.consumers.scaling[m.Group].joins[number] = joins
-		inj.engine.Schedule(joins, evScaled, inj.nodeOfMember(m.Group, number), 0)
+// startPod starts the consumers of a pod that gets a node at scheduledAt, after the group's startup
+// time.
+func (inj *injector) startPod(scheduledAt sim.Time, m nodes.Member) {
+	g := &inj.topology.spec.Groups[m.Group]
+	joinAt := scheduledAt.Add(g.Startup)
+	for number := range g.ConsumersOf(m.Index) {
+		inj.cluster.consumers.scaling[m.Group].startedAt[number] = joinAt
+		inj.engine.Schedule(joinAt, evReconcileMember, inj.nodeOfMember(m.Group, number), 0)
 	}
 }
 
 func (inj *injector) nodeOfMember(group, number int) nodeID {
-	return nodeID(inj.plan.memberAt + inj.plan.groups[group].first + number)
+	return nodeID(inj.topology.firstMemberNode + inj.topology.groups[group].firstMember + number)
 }

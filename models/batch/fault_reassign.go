@@ -12,178 +12,186 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A move is replicas that are copied anew: to other brokers, or to one whose machine is replaced.
-type move struct {
-	task     int   // in the run's Operations.Moves
-	fault    int32 // -1: it is the operator's
-	throttle unit.ByteRate
-	begun    bool
-	from, to [][]kafka.BrokerID // of a reassignment, by partition
-	open     []kafka.PartitionID
+// A replicaTransfer is an operation that re-replicates partitions: either a reassignment to other
+// brokers or the replacement of a broker's machine.
+type replicaTransfer struct {
+	taskIndex         int   // index into Operations.Reassignments
+	faultIndex        int32 // -1 if the operator started the transfer
+	throttle          unit.ByteRate
+	started           bool
+	from, to          [][]kafka.BrokerID // per partition: the replicas before and after a reassignment
+	pendingPartitions []kafka.PartitionID
 
-	broker nodeID        // that is replaced; -1: none
-	away   time.Duration // for how long it has no machine
-	starts sim.Time      // when it gets one; Never: the old one still runs
-	back   bool
+	replacedBroker nodeID        // -1 for a reassignment
+	downtime       time.Duration // how long the replaced broker has no machine
+	restartAt      sim.Time      // when the new machine starts; Never while the old one is still running
+	restarted      bool
 }
 
-// moveLook is how often whoever moves data looks how far it is.
-const moveLook = 50 * time.Millisecond
+// transferPollInterval is the interval at which the progress of reassignments and broker
+// replacements is checked.
+const transferPollInterval = 50 * time.Millisecond
 
-// beginMove begins a fault that moves data.
-func (inj *injector) beginMove(now sim.Time, i int32, f *scenario.Fault) {
-	m := move{fault: i, throttle: f.Move.Throttle, broker: -1}
+// beginTransfer starts a fault that reassigns partitions or replaces a broker.
+func (inj *injector) beginTransfer(now sim.Time, i int32, f *scenario.Fault) {
+	m := replicaTransfer{faultIndex: i, throttle: f.Move.Throttle, replacedBroker: -1}
 	if f.Kind == scenario.ReplaceBroker {
-		nodes, why := inj.resolve(f, &f.Target)
-		if why != "" {
-			inj.skip(i, f, why)
+		nodes, reason := inj.resolveTarget(f, &f.Target)
+		if reason != "" {
+			inj.warnFaultSkipped(i, f, reason)
 			return
 		}
-		m.broker, m.away = nodes[0], f.Move.Away
+		m.replacedBroker, m.downtime = nodes[0], f.Move.Away
 	} else {
-		planned := inj.plan.moves[slices.IndexFunc(inj.plan.moves, func(r scenario.Reassignment[kafka.BrokerID]) bool { return r.Fault == int(i) })]
+		planned := inj.topology.reassignments[slices.IndexFunc(inj.topology.reassignments, func(r scenario.Reassignment[kafka.BrokerID]) bool { return r.FaultIndex == int(i) })]
 		m.from, m.to = planned.From, planned.To
 	}
-	inj.tellFault(now, i, max(m.broker, nodeID(eventlog.Nobody)), true)
-	inj.addMove(now, m, tally.TaskOf(f))
+	inj.recordFault(now, i, max(m.replacedBroker, nodeID(eventlog.None)), true)
+	inj.addTransfer(now, m, tally.NewFaultTask(f))
 }
 
-func (inj *injector) addMove(now sim.Time, m move, task tally.Task) {
-	m.task = len(inj.faults.work.Moves)
-	inj.faults.work.Moves = append(inj.faults.work.Moves, task)
-	for p := range inj.plan.partitions {
-		if id := kafka.PartitionID(p); m.broker < 0 && m.to[p] != nil || m.broker >= 0 && inj.cluster.replicaOn(id, int(m.broker)) >= 0 {
-			m.open = append(m.open, id)
+func (inj *injector) addTransfer(now sim.Time, m replicaTransfer, task tally.Task) {
+	m.taskIndex = len(inj.faults.operations.Reassignments)
+	inj.faults.operations.Reassignments = append(inj.faults.operations.Reassignments, task)
+	for p := range inj.topology.partitions {
+		if id := kafka.PartitionID(p); m.replacedBroker < 0 && m.to[p] != nil || m.replacedBroker >= 0 && inj.cluster.replicaOn(id, int(m.replacedBroker)) >= 0 {
+			m.pendingPartitions = append(m.pendingPartitions, id)
 		}
 	}
-	if inj.faults.moves = append(inj.faults.moves, m); len(inj.faults.moves) == 1 {
-		inj.engine.Schedule(now, evMove, 0, 0)
+	if inj.faults.transfers = append(inj.faults.transfers, m); len(inj.faults.transfers) == 1 {
+		inj.engine.Schedule(now, evReassignmentPoll, 0, 0)
 	}
 }
 
-// onMove takes each move a step further. When one is through its throttle goes, as with kafka-reassign-partitions --verify.
-func (inj *injector) onMove(now sim.Time) {
-	for i := 0; i < len(inj.faults.moves); i++ {
-		m := &inj.faults.moves[i]
-		if m.broker >= 0 {
-			inj.replace(now, m)
+// pollTransfers advances every reassignment and broker replacement in progress. When one finishes,
+// its throttle is removed, as with kafka-reassign-partitions --verify.
+func (inj *injector) pollTransfers(now sim.Time) {
+	for i := 0; i < len(inj.faults.transfers); i++ {
+		m := &inj.faults.transfers[i]
+		if m.replacedBroker >= 0 {
+			inj.advanceReplacement(now, m)
 		} else {
-			inj.reassign(now, m, inj.faults.moves[:i])
+			inj.advanceReassignment(now, m, inj.faults.transfers[:i])
 		}
-		if !m.begun || len(m.open) > 0 || m.broker >= 0 && !(m.back && inj.cluster.current(m.broker)) {
+		if !m.started || len(m.pendingPartitions) > 0 || m.replacedBroker >= 0 && !(m.restarted && inj.cluster.isRegisteredProcess(m.replacedBroker)) {
 			continue
 		}
-		inj.endMove(now, m)
-		inj.faults.moves = slices.Delete(inj.faults.moves, i, i+1)
+		inj.finishTransfer(now, m)
+		inj.faults.transfers = slices.Delete(inj.faults.transfers, i, i+1)
 		i--
-		inj.throttle()
+		inj.updateThrottles()
 	}
-	if len(inj.faults.moves) > 0 {
-		inj.engine.Schedule(now.Add(moveLook), evMove, 0, 0)
+	if len(inj.faults.transfers) > 0 {
+		inj.engine.Schedule(now.Add(transferPollInterval), evReassignmentPoll, 0, 0)
 	}
 }
 
-// endMove notes that a move is through, and stops the broker that it was to empty.
-func (inj *injector) endMove(now sim.Time, m *move) {
-	if inj.faults.work.Moves[m.task].To = sinceStart(now); m.fault < 0 {
+// finishTransfer stores the end time of a transfer. For remove_broker, it also stops the emptied
+// broker.
+func (inj *injector) finishTransfer(now sim.Time, m *replicaTransfer) {
+	if inj.faults.operations.Reassignments[m.taskIndex].To = sinceStart(now); m.faultIndex < 0 {
 		return
 	}
-	inj.tellFault(now, m.fault, max(m.broker, nodeID(eventlog.Nobody)), false)
-	if f := &inj.plan.spec.Faults[m.fault]; f.Kind == scenario.RemoveBroker {
+	inj.recordFault(now, m.faultIndex, max(m.replacedBroker, nodeID(eventlog.None)), false)
+	if f := &inj.topology.spec.Faults[m.faultIndex]; f.Kind == scenario.RemoveBroker {
 		b := nodeID(f.Target.Node - 1)
-		inj.faults.removed = append(inj.faults.removed, b)
+		inj.faults.removedBrokers = append(inj.faults.removedBrokers, b)
 		inj.servers.stopBroker(now, b)
 	}
 }
 
-// reassign asks the controller to move partitions once earlier moves of them are through, and sees which have arrived.
-func (inj *injector) reassign(now sim.Time, m *move, earlier []move) {
-	c := &inj.cluster.control
-	if m.begun {
-		m.open = slices.DeleteFunc(m.open, func(p kafka.PartitionID) bool {
-			asked := c.machine.Partition(p)
-			return !asked.Moves() && c.image[p].PartitionEpoch == asked.PartitionEpoch
+// advanceReassignment submits a reassignment to the controller once earlier reassignments of the
+// same partitions have finished. After that, it removes completed partitions from the pending list.
+func (inj *injector) advanceReassignment(now sim.Time, m *replicaTransfer, earlier []replicaTransfer) {
+	c := &inj.cluster.controlPlane
+	if m.started {
+		m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
+			latest := c.stateMachine.Partition(p)
+			return !latest.IsReassigning() && c.image[p].PartitionEpoch == latest.PartitionEpoch
 		})
 		return
 	}
-	if c.active < 0 || slices.ContainsFunc(earlier, func(e move) bool {
-		return e.broker < 0 && slices.ContainsFunc(e.open, func(p kafka.PartitionID) bool { return m.to[p] != nil })
+	if c.active < 0 || slices.ContainsFunc(earlier, func(e replicaTransfer) bool {
+		return e.replacedBroker < 0 && slices.ContainsFunc(e.pendingPartitions, func(p kafka.PartitionID) bool { return m.to[p] != nil })
 	}) {
 		return
 	}
-	m.begun = true
-	inj.throttle()
-	inj.servers.changes = inj.servers.changes[:0]
-	for _, p := range m.open {
-		inj.servers.changes = c.machine.Reassign(p, m.to[p], inj.servers.changes)
+	m.started = true
+	inj.updateThrottles()
+	inj.servers.pendingChanges = inj.servers.pendingChanges[:0]
+	for _, p := range m.pendingPartitions {
+		inj.servers.pendingChanges = c.stateMachine.Reassign(p, m.to[p], inj.servers.pendingChanges)
 	}
-	inj.servers.writeControl(now, noMessage)
+	inj.servers.appendMetadata(now, noMessage)
 }
 
-// replace stops a broker, in order if it can be, gives it an empty machine, and sees which of its replicas are in sync again.
-func (inj *injector) replace(now sim.Time, m *move) {
-	b := m.broker
-	if !m.begun {
-		m.begun, m.starts = true, sim.Never
-		inj.throttle()
+// advanceReplacement stops a broker, gracefully if possible, and restarts it with an empty disk.
+// After that, it removes partitions from the pending list as they rejoin the ISR.
+func (inj *injector) advanceReplacement(now sim.Time, m *replicaTransfer) {
+	b := m.replacedBroker
+	if !m.started {
+		m.started, m.restartAt = true, sim.Never
+		inj.updateThrottles()
 		if inj.net.processes[b].up {
-			inj.cluster.noteFault(now, b)
-			if inj.net.processes[b].paused || !inj.servers.hearsController(b) {
+			inj.cluster.trackBrokerFailure(now, b)
+			if inj.net.processes[b].paused || !inj.servers.canReachController(b) {
 				inj.servers.crashBroker(now, b, false)
-			} else if inj.net.brokers[b].life != lifeStopping {
+			} else if inj.net.brokers[b].state != brokerStopping {
 				inj.servers.stopBroker(now, b)
 			}
 		}
 	}
-	if m.starts == sim.Never && !inj.net.processes[b].up {
-		m.starts = max(now, inj.net.brokers[b].gone).Add(m.away)
-		inj.wipe(b)
+	if m.restartAt == sim.Never && !inj.net.processes[b].up {
+		m.restartAt = max(now, inj.net.brokers[b].exitedAt).Add(m.downtime)
+		inj.wipeDisk(b)
 	}
-	if !m.back && now >= m.starts {
-		m.back = true
-		inj.servers.bringBack(now, b)
+	if !m.restarted && now >= m.restartAt {
+		m.restarted = true
+		inj.servers.restartBroker(now, b)
 	}
-	if m.back && inj.cluster.current(b) {
-		m.open = slices.DeleteFunc(m.open, func(p kafka.PartitionID) bool {
-			s := &inj.cluster.control.image[p]
+	if m.restarted && inj.cluster.isRegisteredProcess(b) {
+		m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
+			s := &inj.cluster.controlPlane.image[p]
 			return (s.ISR | s.Absent).Has(inj.cluster.replicas[inj.cluster.replicaOn(p, int(b))].index)
 		})
 	}
 }
 
-// throttle lists the replicas of the moves under way as Kafka's tool does: those that a partition has as leaders, and those
-// that it gets as followers (ReassignPartitionsCommand.calculateLeaderThrottles, calculateFollowerThrottles). A broker has
-// one rate, that of the latest move.
-func (inj *injector) throttle() {
+// updateThrottles recomputes the throttled replicas of all transfers in progress as Kafka's tool
+// does: existing replicas are throttled as leaders, and new replicas as followers
+// (ReassignPartitionsCommand.calculateLeaderThrottles, calculateFollowerThrottles). Each broker has
+// a single rate, which the latest transfer sets.
+func (inj *injector) updateThrottles() {
 	for r := range inj.cluster.replicas {
-		inj.cluster.replicas[r].throttled = 0
+		inj.cluster.replicas[r].throttleFlags = 0
 	}
-	for i := range inj.faults.moves {
-		m := &inj.faults.moves[i]
-		if !m.begun || m.throttle == scenario.Unthrottled {
+	for i := range inj.faults.transfers {
+		m := &inj.faults.transfers[i]
+		if !m.started || m.throttle == scenario.Unthrottled {
 			continue
 		}
 		if inj.servers.throttles == nil {
-			inj.servers.throttles = make([]throttles, inj.plan.brokers)
+			inj.servers.throttles = make([]replicationThrottle, inj.topology.brokerCount)
 		}
 		for r := range inj.cluster.replicas {
 			rep := &inj.cluster.replicas[r]
-			if list := inj.listOf(m, rep); list != 0 {
-				rep.throttled |= list
+			if flag := inj.throttleFlagFor(m, rep); flag != 0 {
+				rep.throttleFlags |= flag
 				inj.servers.throttles[rep.broker].rate = m.throttle
 			}
 		}
 	}
 }
 
-// listOf is the list of throttled replicas on which a move puts one; 0: none.
-func (inj *injector) listOf(m *move, rep *replica) uint8 {
+// throttleFlagFor returns throttledLeader or throttledFollower if a transfer throttles the replica,
+// and 0 otherwise.
+func (inj *injector) throttleFlagFor(m *replicaTransfer, rep *replica) uint8 {
 	p, id := rep.partition, kafka.BrokerID(rep.broker+1)
 	switch {
-	case m.broker == rep.broker:
+	case m.replacedBroker == rep.broker:
 		return throttledFollower
-	case m.broker >= 0:
-		if r := inj.cluster.replicaOn(p, int(m.broker)); r >= 0 && !inj.cluster.control.image[p].Absent.Has(inj.cluster.replicas[r].index) {
+	case m.replacedBroker >= 0:
+		if r := inj.cluster.replicaOn(p, int(m.replacedBroker)); r >= 0 && !inj.cluster.controlPlane.image[p].Absent.Has(inj.cluster.replicas[r].index) {
 			return throttledLeader
 		}
 	case m.to[p] == nil:
@@ -195,21 +203,22 @@ func (inj *injector) listOf(m *move, rep *replica) uint8 {
 	return 0
 }
 
-// checkDisks stops brokers whose only log directory is full: an append fails, the directory goes offline, and a broker
-// without one halts (LogManager.handleLogDirFailure).
-func (inj *injector) checkDisks(now sim.Time) {
-	if !inj.plan.disks {
+// stopBrokersWithFullDisks halts each broker whose only log directory is full. In Kafka an append
+// fails, the directory goes offline, and a broker without any directory halts
+// (LogManager.handleLogDirFailure).
+func (inj *injector) stopBrokersWithFullDisks(now sim.Time) {
+	if !inj.topology.hasDiskLimits {
 		return
 	}
 	for b := range inj.net.brokers {
-		size, used := inj.plan.cluster.Brokers[b].Hardware.Disk, int64(0)
-		if size == 0 || !inj.net.brokers[b].ready {
+		size, used := inj.topology.cluster.Brokers[b].Hardware.Disk, int64(0)
+		if size == 0 || !inj.net.brokers[b].logsLoaded {
 			continue
 		}
-		for _, r := range inj.cluster.hosts[b] {
-			used += inj.cluster.replicas[r].log.diskUsage(now, int64(inj.net.processes[b].inc))
+		for _, r := range inj.cluster.brokerReplicas[b] {
+			used += inj.cluster.replicas[r].log.diskUsage(now, int64(inj.net.processes[b].incarnation))
 		}
-		if inj.faults.work.Use(sinceStart(now), float64(used)/float64(size)) {
+		if inj.faults.operations.RecordDiskUsage(sinceStart(now), float64(used)/float64(size)) {
 			if r := inj.recorder; r != nil {
 				r.FullDisks = append(r.FullDisks, eventlog.FullDisk{At: sinceStart(now), Broker: int32(b)})
 			}

@@ -11,22 +11,23 @@ import (
 // of Kafka 4.3's OffsetSyncStore.updateSyncArray that received one offset sync every 101 records.
 func TestTranslateOffset(t *testing.T) {
 	t.Parallel()
-	for _, want := range []struct{ lag, mean, most kafka.Offset }{
+	for _, want := range []struct{ lag, mean, maximum kafka.Offset }{
 		{50, 49, 99}, {1000, 499, 1614}, {10_000, 5000, 12_923}, {100_000, 50_018, 103_418},
 	} {
-		const from, ends = 1_000_000, 2048 * offsetSyncEvery // a whole period of the kept syncs
-		var sum, most kafka.Offset
-		for end := kafka.Offset(from); end < from+ends; end++ {
-			again := end - want.lag - translateOffset(end-want.lag, end)
-			if again < 0 {
-				t.Fatalf("lag %d at %d: %d records are skipped", want.lag, end, -again)
+		const from, period = 1_000_000, 2048 * offsetSyncInterval // one full period of the pattern of retained syncs
+		var sum, maximum kafka.Offset
+		for end := kafka.Offset(from); end < from+period; end++ {
+			reread := end - want.lag - translateOffset(end-want.lag, end)
+			if reread < 0 {
+				t.Fatalf("lag %d at %d: %d records are skipped", want.lag, end, -reread)
 			}
-			sum, most = sum+again, max(most, again)
+			sum, maximum = sum+reread, max(maximum, reread)
 		}
-		// The reference sampled the log ends, and so may miss the extremes by a few records.
-		mean := float64(sum) / ends
-		if math.Abs(mean-float64(want.mean)) > max(1, 0.002*float64(want.mean)) || most < want.most || most > want.most+5 {
-			t.Errorf("lag %d: %.1f records are read again on average and %d at most, want %d and %d", want.lag, mean, most, want.mean, want.most)
+		// The reference figures come from a sample of log end offsets, so they may miss the maximum
+		// by a few records.
+		mean := float64(sum) / period
+		if math.Abs(mean-float64(want.mean)) > max(1, 0.002*float64(want.mean)) || maximum < want.maximum || maximum > want.maximum+5 {
+			t.Errorf("lag %d: %.1f records are read again on average and %d at most, want %d and %d", want.lag, mean, maximum, want.mean, want.maximum)
 		}
 	}
 	for _, c := range []struct{ committed, end, want kafka.Offset }{{-1, 10, -1}, {0, 0, 0}, {10, 10, 1}, {202, 250, 202}, {31_200, 40_000, 25_857}} {

@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resolve finds the nodes that a fault's target names now, or says why there is none.
-func (inj *injector) resolve(f *scenario.Fault, t *scenario.Target) (nodes []nodeID, why string) {
+// resolveTarget returns the nodes that a fault's target refers to at this moment, or the reason why
+// there are none.
+func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes []nodeID, reason string) {
 	kind := f.Kind
 	switch t.Kind {
 	case scenario.TargetBroker:
@@ -16,16 +17,16 @@ func (inj *injector) resolve(f *scenario.Fault, t *scenario.Target) (nodes []nod
 	case scenario.TargetController:
 		nodes = []nodeID{inj.controllerNode(t.Node)}
 	case scenario.TargetActiveController:
-		if inj.cluster.control.active < 0 {
+		if inj.cluster.controlPlane.active < 0 {
 			return nil, "no controller is active"
 		}
-		nodes = []nodeID{inj.cluster.control.active}
+		nodes = []nodeID{inj.cluster.controlPlane.active}
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
-		return inj.resolveReplica(t, kind)
+		return inj.resolveReplicaTarget(t, kind)
 	case scenario.TargetMember:
-		nodes = inj.membersNamed(t)
+		nodes = inj.targetMembers(t)
 	case scenario.TargetProducer, scenario.TargetRack:
-		if nodes = inj.named(f, t); len(nodes) == 0 {
+		if nodes = inj.targetProducersOrRack(f, t); len(nodes) == 0 {
 			return nil, "no broker stands there"
 		}
 	case scenario.TargetRandomBroker:
@@ -41,67 +42,68 @@ func (inj *injector) resolve(f *scenario.Fault, t *scenario.Target) (nodes []nod
 	case scenario.TargetClients, scenario.NoTarget, scenario.TargetService, scenario.TargetNode:
 		switch kind { //nolint:exhaustive // other faults do not happen to clients at large
 		case scenario.ConfigChange, scenario.AddPartitions:
-			return []nodeID{0}, "" // its topic says what it hits
+			return []nodeID{0}, "" // a placeholder node; these faults apply to a topic
 		case scenario.SlowDownstream:
-			for i := range inj.plan.members {
-				nodes = append(nodes, nodeID(inj.plan.memberAt+i))
+			for i := range inj.topology.members {
+				nodes = append(nodes, nodeID(inj.topology.firstMemberNode+i))
 			}
 		default:
 			return nil, "it names no node"
 		}
 	}
 	if kind == scenario.RollingRestart && t.Kind == scenario.TargetMember {
-		kind = scenario.ConsumerStop // of those that are there, one after the other
+		kind = scenario.ConsumerStop // only running members are restarted
 	}
-	return inj.standing(nodes, kind)
+	return inj.filterRunning(nodes, kind)
 }
 
-// membersNamed is one member of a group, or all of them.
-func (inj *injector) membersNamed(t *scenario.Target) (nodes []nodeID) {
-	g := &inj.plan.groups[t.Group]
-	for i := range g.count {
+// targetMembers returns the nodes of the group members that a target refers to: one member, or all
+// of them.
+func (inj *injector) targetMembers(t *scenario.Target) (nodes []nodeID) {
+	g := &inj.topology.groups[t.Group]
+	for i := range g.maxMembers {
 		if t.Node == 0 || t.Node == i+1 {
-			nodes = append(nodes, nodeID(inj.plan.memberAt+g.first+i))
+			nodes = append(nodes, nodeID(inj.topology.firstMemberNode+g.firstMember+i))
 		}
 	}
 	return nodes
 }
 
-// named are the instances of a producer, or the brokers of a rack and the controllers that
-// the fault takes along.
-func (inj *injector) named(f *scenario.Fault, t *scenario.Target) (nodes []nodeID) {
+// targetProducersOrRack returns the producer instances that a target refers to. For a rack, it
+// returns the rack's brokers and the controllers that fail with them.
+func (inj *injector) targetProducersOrRack(f *scenario.Fault, t *scenario.Target) (nodes []nodeID) {
 	if t.Kind == scenario.TargetProducer {
-		for i := range inj.plan.producers {
-			if p := &inj.plan.producers[i]; p.producer == t.Producer && (t.Node == 0 || t.Node == p.instance+1) {
-				nodes = append(nodes, nodeID(inj.plan.producerAt+i))
+		for i := range inj.topology.producers {
+			if p := &inj.topology.producers[i]; p.specIndex == t.Producer && (t.Node == 0 || t.Node == p.instance+1) {
+				nodes = append(nodes, nodeID(inj.topology.firstProducerNode+i))
 			}
 		}
 		return nodes
 	}
-	for b, rack := range inj.plan.brokerRacks {
+	for b, rack := range inj.topology.brokerRacks {
 		if rack == t.Rack {
 			nodes = append(nodes, nodeID(b))
 		}
 	}
-	for _, id := range f.TakenAlong(inj.plan.cluster, t) {
+	for _, id := range f.AffectedControllers(inj.topology.cluster, t) {
 		nodes = append(nodes, inj.controllerNode(id))
 	}
 	return nodes
 }
 
-// resolveReplica finds the broker that leads a partition, or the first one that
-// follows.
-func (inj *injector) resolveReplica(t *scenario.Target, kind scenario.FaultKind) ([]nodeID, string) {
-	p := inj.plan.topics[t.Topic].first + kafka.PartitionID(t.Partition)
-	s := &inj.cluster.control.image[p]
-	name := fmt.Sprintf("%s-%d", inj.plan.topics[t.Topic].name, t.Partition)
+// resolveReplicaTarget returns the broker that leads the target's partition, or its first live
+// follower.
+func (inj *injector) resolveReplicaTarget(t *scenario.Target, kind scenario.FaultKind) ([]nodeID, string) {
+	p := inj.topology.topics[t.Topic].firstPartition + kafka.PartitionID(t.Partition)
+	s := &inj.cluster.controlPlane.image[p]
+	name := fmt.Sprintf("%s-%d", inj.topology.topics[t.Topic].name, t.Partition)
 	if t.Kind == scenario.TargetLeaderOf {
 		if s.Leader == kafka.NoReplica {
 			return nil, name + " has no leader"
 		}
-		return inj.standing([]nodeID{nodeID(inj.cluster.assigned[p][s.Leader]) - 1}, kind)
+		return inj.filterRunning([]nodeID{nodeID(inj.cluster.assignments[p][s.Leader]) - 1}, kind)
 	}
-	for i, id := range inj.cluster.assigned[p] {
+	for i, id := range inj.cluster.assignments[p] {
 		if b := nodeID(id) - 1; kafka.ReplicaIndex(i) != s.Leader && !s.Absent.Has(kafka.ReplicaIndex(i)) && inj.net.processes[b].up && !inj.net.processes[b].paused {
 			return []nodeID{b}, ""
 		}
@@ -109,14 +111,15 @@ func (inj *injector) resolveReplica(t *scenario.Target, kind scenario.FaultKind)
 	return nil, name + " has no live follower"
 }
 
-// standing keeps of nodes those to which a fault can happen.
-func (inj *injector) standing(nodes []nodeID, kind scenario.FaultKind) ([]nodeID, string) {
-	if !kind.Traits().Stops || kind == scenario.RollingRestart || kind == scenario.ReplaceBroker {
+// filterRunning returns the nodes that a fault of the given kind can affect. A fault that stops a
+// process applies only to nodes that are up, not paused and not already stopping.
+func (inj *injector) filterRunning(nodes []nodeID, kind scenario.FaultKind) ([]nodeID, string) {
+	if !kind.Traits().StopsTarget || kind == scenario.RollingRestart || kind == scenario.ReplaceBroker {
 		return nodes, ""
 	}
 	var up []nodeID
 	for _, n := range nodes {
-		if p := &inj.net.processes[n]; p.up && !p.paused && !inj.ending(n) {
+		if p := &inj.net.processes[n]; p.up && !p.paused && !inj.isStopping(n) {
 			up = append(up, n)
 		}
 	}
@@ -126,25 +129,26 @@ func (inj *injector) standing(nodes []nodeID, kind scenario.FaultKind) ([]nodeID
 	return up, ""
 }
 
-// ending reports whether a broker is shutting down, or a member closing.
-func (inj *injector) ending(n nodeID) bool {
-	if int(n) < inj.plan.brokers {
-		return inj.net.brokers[n].life == lifeStopping
+// isStopping reports whether a node is a broker that is shutting down or a consumer that is
+// closing.
+func (inj *injector) isStopping(n nodeID) bool {
+	if int(n) < inj.topology.brokerCount {
+		return inj.net.brokers[n].state == brokerStopping
 	}
 	i := int(inj.memberOf(n))
-	return i >= 0 && i < len(inj.cluster.consumers.members) && inj.cluster.consumers.members[i].stop != notStopping
+	return i >= 0 && i < len(inj.cluster.consumers.members) && inj.cluster.consumers.members[i].stopStage != notStopping
 }
 
-// controllerNode is the node of controller 101.., or in combined mode of the
-// broker that has that id.
+// controllerNode returns the node of the controller with the given ID. Dedicated controllers are
+// numbered from 101, and in combined mode the ID is a broker ID.
 func (inj *injector) controllerNode(id int) nodeID {
-	if inj.plan.combined {
+	if inj.topology.combinedMode {
 		return nodeID(id - 1)
 	}
-	return nodeID(inj.plan.brokers + id - 101)
+	return nodeID(inj.topology.brokerCount + id - 101)
 }
 
-// liveBrokers are the brokers whose process runs.
+// liveBrokers returns the brokers that are up and not paused.
 func (inj *injector) liveBrokers() []nodeID {
 	var up []nodeID
 	for b := range inj.net.brokers {

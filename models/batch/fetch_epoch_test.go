@@ -7,26 +7,26 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// TestFetchOfAnotherEpoch: a leader learns nothing from a follower that fetches in
-// another leader epoch than its own (Partition.checkCurrentLeaderEpoch; TLA+,
-// KIP-320: the high watermark follows from fetches of the same epoch only).
-func TestFetchOfAnotherEpoch(t *testing.T) {
-	w := warm(t, steady, 5*time.Second)
-	lead, _ := w.cluster.highWatermark(0)
-	index := (int(lead.index) + 1) % len(lead.leader.Followers)
-	id := replicaID(w.plan.partitions[0].replica + index)
+// TestLeaderRejectsFollowerFetchWithWrongEpoch checks that a fetch with a different leader epoch
+// does not update the leader's state for that follower (Partition.checkCurrentLeaderEpoch). In the
+// TLA+ model of KIP-320, only fetches in the same epoch advance the high watermark.
+func TestLeaderRejectsFollowerFetchWithWrongEpoch(t *testing.T) {
+	w := runWorldUntil(t, steadyScenario, 5*time.Second)
+	lead, _ := w.cluster.leaderOf(0)
+	index := (int(lead.index) + 1) % len(lead.leaderState.Followers)
+	id := replicaID(w.topology.partitions[0].firstReplica + index)
 	follower := &w.cluster.replicas[id]
-	before := lead.leader.Followers[index]
-	for epoch, code := range map[kafka.LeaderEpoch]uint8{lead.epoch - 1: fetchFencedEpoch, lead.epoch + 1: fetchUnknownEpoch} {
-		p := part{
+	before := lead.leaderState.Followers[index]
+	for epoch, code := range map[kafka.LeaderEpoch]uint8{lead.leaderEpoch - 1: fetchFencedEpoch, lead.leaderEpoch + 1: fetchUnknownEpoch} {
+		p := partitionData{
 			partition: 0, replica: id, from: before.LogEnd + 5, position: follower.log.endPosition(),
-			epoch: epoch, lastEpoch: follower.log.lastEpoch(),
+			leaderEpoch: epoch, lastEpoch: follower.log.lastEpoch(),
 		}
-		if at := w.servers.takeFetchPart(w.engine.Now(), &w.net.fetchers[follower.fetcher], &p); !at || p.code != code {
-			t.Errorf("epoch %d: code %d, at once %v; want code %d at once", epoch, p.code, at, code)
+		if at := w.servers.updateFollowerFetchState(w.engine.Now(), &w.net.fetchers[follower.fetcher], &p); !at || p.errorCode != code {
+			t.Errorf("epoch %d: code %d, at once %v; want code %d at once", epoch, p.errorCode, at, code)
 		}
-		if lead.leader.Followers[index] != before {
-			t.Errorf("epoch %d: the leader took %+v over", epoch, lead.leader.Followers[index])
+		if lead.leaderState.Followers[index] != before {
+			t.Errorf("epoch %d: the leader took %+v over", epoch, lead.leaderState.Followers[index])
 		}
 	}
 }

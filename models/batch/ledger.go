@@ -6,209 +6,209 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// A fateCount says how many records of a producer met which end.
-type fateCount struct {
-	ends                               [eventlog.LostSkipped + 1]int64
-	acked, truncated, phantom, written int64
+// outcomeCounts holds the number of a producer's records with each final outcome.
+type outcomeCounts struct {
+	byOutcome                             [eventlog.LostSkipped + 1]int64
+	acked, truncated, phantom, duplicated int64
 }
 
-// end gives a record its end.
-func (w *world) end(c *fateCount, r recordID, end eventlog.End) {
-	c.ends[end]++
-	w.cluster.originals.ended(r, end)
-	w.tellEnd(r, end)
+// setOutcome records and counts the final outcome of a record.
+func (w *world) setOutcome(c *outcomeCounts, r recordID, end eventlog.RecordOutcome) {
+	c.byOutcome[end]++
+	w.cluster.originals.setOutcome(r, end)
+	w.recordOutcome(r, end)
 }
 
-// endAborted settles a record of an aborted transaction: either its producer died, or the transaction timed out and the
-// application got an error.
-func (w *world) endAborted(c *fateCount, r recordID, b *batchState) {
-	if !b.timedOut {
-		w.end(c, r, eventlog.LostClientCrash)
+// settleAborted settles a record of an aborted transaction: either its producer died, or the
+// transaction timed out and the application got an error.
+func (w *world) settleAborted(c *outcomeCounts, r recordID, b *batchState) {
+	if !b.txnTimedOut {
+		w.setOutcome(c, r, eventlog.LostClientCrash)
 		return
 	}
-	w.end(c, r, eventlog.LostExpired)
-	if int(r) < len(w.cluster.originals.of) {
-		w.cluster.originals.of[r].timedOut = true
+	w.setOutcome(c, r, eventlog.LostExpired)
+	if int(r) < len(w.cluster.originals.sources) {
+		w.cluster.originals.sources[r].timedOut = true
 	}
 }
 
-// finalLog is the log that counts at the end of a run: the registered leader's.
-// While there is none, or its process does not serve, nothing is decided: then it is
-// the most recent, the longest of those that end in the newest leader epoch. It has
-// all that is committed, whoever will lead (the order of Raft's elections, section
-// 5.4.1); a longer one that ends in an older epoch is a former leader's, which went
-// on after its successor was elected.
+// finalLog returns the authoritative log of a partition at the end of a run, which is normally the
+// registered leader's.
+//
+// If there is no leader or its process is not serving, finalLog returns the longest of the logs
+// that end in the newest leader epoch. That log contains all committed records, whichever replica
+// leads next (the election order of the Raft paper, section 5.4.1). A longer log that ends in an
+// older epoch belongs to a former leader that kept appending after its successor was elected.
 func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
-	base := w.plan.partitions[p].replica
-	if s := &w.cluster.control.image[p]; s.Leader != kafka.NoReplica {
-		if lead := &w.cluster.replicas[base+int(s.Leader)]; w.net.processes[lead.broker].up && w.net.serving(lead.broker) {
+	base := w.topology.partitions[p].firstReplica
+	if s := &w.cluster.controlPlane.image[p]; s.Leader != kafka.NoReplica {
+		if lead := &w.cluster.replicas[base+int(s.Leader)]; w.net.processes[lead.broker].up && w.net.isServing(lead.broker) {
 			return &lead.log
 		}
 	}
 	best := &w.cluster.replicas[base].log
-	for i := range w.cluster.assigned[p] {
-		if log := &w.cluster.replicas[base+i].log; log.moreRecent(best) {
+	for i := range w.cluster.assignments[p] {
+		if log := &w.cluster.replicas[base+i].log; log.isMoreRecentThan(best) {
 			best = log
 		}
 	}
 	return best
 }
 
-// settle gives every record its end (design: the ledger) and returns the counts
-// by producer.
-func (w *world) settle() []fateCount {
-	counts := make([]fateCount, len(w.plan.spec.Producers))
-	if len(counts) > w.plan.own {
-		w.cluster.originals.ends = make([]eventlog.End, len(w.cluster.records))
-		w.leaveToRetries()
+// settleLedger determines the final outcome of every record and returns the counts by producer.
+func (w *world) settleLedger() []outcomeCounts {
+	counts := make([]outcomeCounts, len(w.topology.spec.Producers))
+	if len(counts) > w.topology.scenarioProducers {
+		w.cluster.originals.outcomes = make([]eventlog.RecordOutcome, len(w.cluster.records))
+		w.deferToRetryCopies()
 	}
-	for i := range w.cluster.producer {
-		p := &w.cluster.producer[i]
-		for local, id := range p.global {
+	for i := range w.cluster.producers {
+		p := &w.cluster.producers[i]
+		for local, id := range p.batchIDs {
 			if id != noBatch {
-				w.clients.globalBatch(producerID(i), producer.BatchID(local)) // its final number of records
+				w.clients.globalBatchID(producerID(i), producer.BatchID(local)) // updates the batch's record count
 			}
 		}
-		counts[w.plan.producers[i].producer].ends[eventlog.InFlight] += int64(p.machine.Waiting() + len(p.stint.held))
+		counts[w.topology.producers[i].specIndex].byOutcome[eventlog.InFlight] += int64(p.stateMachine.WaitingCount() + len(p.txnProgress.heldRecords))
 	}
-	for p := range w.plan.partitions {
-		if !w.plan.topics[w.plan.partitions[p].topic].internal {
+	for p := range w.topology.partitions {
+		if !w.topology.topics[w.topology.partitions[p].topic].internal {
 			w.settleLog(counts, kafka.PartitionID(p))
 		}
 	}
 	for id := range w.cluster.batches {
 		b := &w.cluster.batches[id]
-		if b.fate != fateCommit {
-			w.settleBatch(&counts[w.plan.producers[b.producer].producer], b)
+		if b.outcome != batchGroupRecord {
+			w.settleBatch(&counts[w.topology.producers[b.producer].specIndex], b)
 		}
 	}
-	for i := range w.cluster.observed.producers {
-		o := &w.cluster.observed.producers[i]
-		counts[i].ends[eventlog.LostExpired] += o.tooLarge
-		counts[i].ends[eventlog.LostClientCrash] += o.crashed
+	for i := range w.cluster.metrics.producers {
+		o := &w.cluster.metrics.producers[i]
+		counts[i].byOutcome[eventlog.LostExpired] += o.tooLarge
+		counts[i].byOutcome[eventlog.LostClientCrash] += o.lostInCrash
 	}
-	w.followCopies(counts)
+	w.settleForwardedRecords(counts)
 	return counts
 }
 
-// settleLog finds the batches that are in a partition's final log, and the ends
-// of their records.
-func (w *world) settleLog(counts []fateCount, p kafka.PartitionID) {
+// settleLog marks the batches that are in a partition's final log and determines the outcomes of
+// their records.
+func (w *world) settleLog(counts []outcomeCounts, p kafka.PartitionID) {
 	log := w.finalLog(p)
-	mask := w.plan.topics[w.plan.partitions[p].topic].groupBits
+	mask := w.topology.topics[w.topology.partitions[p].topic].groupMask
 	for _, e := range log.entries {
 		b := &w.cluster.batches[e.batch]
-		if b.fate == fateCommit {
+		if b.outcome == batchGroupRecord {
 			continue
 		}
-		c := &counts[w.plan.producers[b.producer].producer]
-		if b.found < 255 {
-			b.found++
+		c := &counts[w.topology.producers[b.producer].specIndex]
+		if b.finalLogCount < 255 {
+			b.finalLogCount++
 		}
-		if b.found > 1 {
-			c.written += int64(b.count)
+		if b.finalLogCount > 1 {
+			c.duplicated += int64(b.recordCount)
 			continue
 		}
-		passed := w.groupsPast(p, e.base)
+		passed := w.groupsPastOffset(p, e.baseOffset)
 		k := kafka.Offset(0)
-		for r := b.first; r >= 0; r = w.cluster.records[r].next {
-			missing := mask &^ w.cluster.records[r].done
+		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
+			missing := mask &^ w.cluster.records[r].processedBy
 			switch {
 			case b.aborted && (missing != 0 || mask == 0):
-				w.endAborted(c, r, b)
+				w.settleAborted(c, r, b)
 			case missing == 0:
-				w.end(c, r, eventlog.Delivered)
-			case w.passedBy(p, e.base+k, missing, passed):
-				w.end(c, r, eventlog.LostSkipped)
+				w.setOutcome(c, r, eventlog.Delivered)
+			case w.isSkippedByAll(p, e.baseOffset+k, missing, passed):
+				w.setOutcome(c, r, eventlog.LostSkipped)
 			default:
-				w.end(c, r, eventlog.InFlight)
+				w.setOutcome(c, r, eventlog.InFlight)
 			}
 			k++
 		}
-		if b.fate == fateFailed && !b.aborted {
-			c.phantom += int64(b.count)
+		if b.outcome == batchFailed && !b.aborted {
+			c.phantom += int64(b.recordCount)
 		}
 	}
 }
 
-// groupsPast is a quick look at which groups are past an offset.
-func (w *world) groupsPast(p kafka.PartitionID, offset kafka.Offset) uint32 {
+// groupsPastOffset returns a bit mask of the groups whose position in partition p is beyond offset.
+func (w *world) groupsPastOffset(p kafka.PartitionID, offset kafka.Offset) uint32 {
 	past := uint32(0)
-	at := &w.plan.partitions[p]
-	for _, r := range w.plan.topics[at.topic].readers {
-		if w.nextOf(r.group, r.flat+int32(at.number)) > offset {
-			past |= 1 << w.plan.groups[r.group].bit
+	at := &w.topology.partitions[p]
+	for _, r := range w.topology.topics[at.topic].subscribers {
+		if w.nextOffsetOf(r.group, r.firstGroupPartition+int32(at.number)) > offset {
+			past |= 1 << w.topology.groups[r.group].bit
 		}
 	}
 	return past
 }
 
-// passedBy says whether every group that misses the record at an offset has gone
-// past it for good.
-func (w *world) passedBy(p kafka.PartitionID, offset kafka.Offset, missing, past uint32) bool {
+// isSkippedByAll reports whether every group that has not processed the record at offset has
+// permanently moved past it.
+func (w *world) isSkippedByAll(p kafka.PartitionID, offset kafka.Offset, missing, past uint32) bool {
 	if missing&^past != 0 {
 		return false
 	}
-	at := &w.plan.partitions[p]
-	for _, r := range w.plan.topics[at.topic].readers {
-		bit := uint32(1) << w.plan.groups[r.group].bit
-		if missing&bit != 0 && w.nextOf(r.group, r.flat+int32(at.number)) <= offset {
+	at := &w.topology.partitions[p]
+	for _, r := range w.topology.topics[at.topic].subscribers {
+		bit := uint32(1) << w.topology.groups[r.group].bit
+		if missing&bit != 0 && w.nextOffsetOf(r.group, r.firstGroupPartition+int32(at.number)) <= offset {
 			return false
 		}
 	}
 	return true
 }
 
-// nextOf is the offset that a group would process next in a partition: its
-// owner's position, or else what is committed.
-func (w *world) nextOf(g int, flat int32) kafka.Offset {
+// nextOffsetOf returns the offset that a group would process next in a partition: the owner's
+// position, or else the committed offset.
+func (w *world) nextOffsetOf(g int, flat int32) kafka.Offset {
 	gs := &w.cluster.consumers.groups[g]
-	if i := gs.owner[flat]; i >= 0 && !w.cluster.consumers.members[i].exactlyOnce() {
+	if i := gs.owners[flat]; i >= 0 && !w.cluster.consumers.members[i].isExactlyOnce() {
 		m := &w.cluster.consumers.members[i]
-		if at := m.slot[flat]; at >= 0 {
-			if done := m.owned[at].done; done >= 0 {
+		if at := m.ownedIndex[flat]; at >= 0 {
+			if done := m.owned[at].processedOffset; done >= 0 {
 				return done
 			}
 		}
 	}
-	return max(gs.committed[flat], 0)
+	return max(gs.committedOffsets[flat], 0)
 }
 
-// settleBatch gives the records of a batch their end that are not in the final
-// log.
-func (w *world) settleBatch(c *fateCount, b *batchState) {
-	n := int64(b.count)
-	acked := b.fate == fateAcked
-	confirmed := acked && w.cluster.producer[b.producer].config.Acks != acksNone
+// settleBatch counts a batch's acknowledged records and, if the batch is not in the final log,
+// determines the outcomes of its records.
+func (w *world) settleBatch(c *outcomeCounts, b *batchState) {
+	n := int64(b.recordCount)
+	acked := b.outcome == batchAcked
+	confirmed := acked && w.cluster.producers[b.producer].config.Acks != acksNone
 	if acked {
 		c.acked += n
 	}
-	if b.found > 0 {
+	if b.finalLogCount > 0 {
 		return
 	}
-	if confirmed && b.appended > 0 && !b.retired {
+	if confirmed && b.appendCount > 0 && !b.deletedByRetention {
 		c.truncated += n
-		w.cluster.checkGone(b)
+		w.cluster.checkLossIsExplained(b)
 	}
-	mask := w.plan.topics[w.plan.partitions[b.partition].topic].groupBits
-	for r := b.first; r >= 0; r = w.cluster.records[r].next {
+	mask := w.topology.topics[w.topology.partitions[b.partition].topic].groupMask
+	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
 		switch {
-		case mask != 0 && w.cluster.records[r].done&mask == mask, b.retired && mask == 0:
-			w.end(c, r, eventlog.Delivered)
+		case mask != 0 && w.cluster.records[r].processedBy&mask == mask, b.deletedByRetention && mask == 0:
+			w.setOutcome(c, r, eventlog.Delivered)
 		case b.aborted:
-			w.endAborted(c, r, b)
-		case b.retired:
-			w.end(c, r, eventlog.LostRetention)
-		case b.fate == fateOpen:
-			w.end(c, r, eventlog.InFlight)
-		case b.fate == fateFailed:
-			w.end(c, r, eventlog.LostExpired)
-		case b.fate == fateCrashed:
-			w.end(c, r, eventlog.LostClientCrash)
+			w.settleAborted(c, r, b)
+		case b.deletedByRetention:
+			w.setOutcome(c, r, eventlog.LostRetention)
+		case b.outcome == batchPending:
+			w.setOutcome(c, r, eventlog.InFlight)
+		case b.outcome == batchFailed:
+			w.setOutcome(c, r, eventlog.LostExpired)
+		case b.outcome == batchProducerCrashed:
+			w.setOutcome(c, r, eventlog.LostClientCrash)
 		case confirmed:
-			w.end(c, r, eventlog.LostAcked)
+			w.setOutcome(c, r, eventlog.LostAcked)
 		default:
-			w.end(c, r, eventlog.LostUnconfirmed)
+			w.setOutcome(c, r, eventlog.LostUnconfirmed)
 		}
 	}
 }

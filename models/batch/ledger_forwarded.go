@@ -7,136 +7,139 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// originals are the records that groups have copied.
-type originals struct {
-	of   []original     // by copy
-	ends []eventlog.End // by record, once the ledger is closed; empty: no group copies anything
+// A forwardLedger links each record that a group has forwarded to its source record.
+type forwardLedger struct {
+	sources  []forwardSource          // source of each record, indexed by the copy's record ID
+	outcomes []eventlog.RecordOutcome // outcome of each record after settling; empty if no group forwards
 }
 
-// An original is a record and the group that has copied it; -1: there is none.
-type original struct {
-	record recordID
-	group  int32
-	open   bool // it was copied to be tried again, and the group has not processed it in its own place
+// A forwardSource identifies the source record of a forwarded copy and the group that forwarded it.
+// Both are -1 for a record that is not a copy.
+type forwardSource struct {
+	record      recordID
+	group       int32
+	awaitsRetry bool // the copy is in a retry topic, and the group has not processed the source record
 
 	timedOut bool // the copy's transaction timed out
 }
 
-// note remembers a copy's original. Records that nobody has noted are no copies.
-func (o *originals) note(id recordID, from original) {
-	for len(o.of) < int(id) {
-		o.of = append(o.of, original{record: -1, group: -1})
+// addSource records the source of the copy with the given ID. Earlier records without an entry are
+// marked as not being copies.
+func (o *forwardLedger) addSource(id recordID, from forwardSource) {
+	for len(o.sources) < int(id) {
+		o.sources = append(o.sources, forwardSource{record: -1, group: -1})
 	}
-	o.of = append(o.of, from)
+	o.sources = append(o.sources, from)
 }
 
-// leaveToRetries counts records as done in their own place that a group has copied to try them again: they end as their
-// copies do.
-func (w *world) leaveToRetries() {
-	for id := range w.cluster.originals.of {
-		if from := &w.cluster.originals.of[id]; from.record >= 0 && w.plan.spec.Groups[from.group].Writer == nil {
-			from.open = w.cluster.records[from.record].done>>w.plan.groups[from.group].bit&1 == 0
+// deferToRetryCopies marks records that a group wrote to its retry topic as processed in their
+// source topic, so that their copies determine their outcome.
+func (w *world) deferToRetryCopies() {
+	for id := range w.cluster.originals.sources {
+		if from := &w.cluster.originals.sources[id]; from.record >= 0 && w.topology.spec.Groups[from.group].Writer == nil {
+			from.awaitsRetry = w.cluster.records[from.record].processedBy>>w.topology.groups[from.group].bit&1 == 0
 		}
 	}
-	for _, from := range w.cluster.originals.of {
-		if from.open {
-			w.cluster.records[from.record].done |= 1 << w.plan.groups[from.group].bit
+	for _, from := range w.cluster.originals.sources {
+		if from.awaitsRetry {
+			w.cluster.records[from.record].processedBy |= 1 << w.topology.groups[from.group].bit
 		}
 	}
 }
 
-// ended remembers how a record has ended, if that matters to others.
-func (o *originals) ended(r recordID, end eventlog.End) {
-	if len(o.ends) > 0 {
-		o.ends[r] = end
+// setOutcome stores a record's outcome if any group forwards records.
+func (o *forwardLedger) setOutcome(r recordID, end eventlog.RecordOutcome) {
+	if len(o.outcomes) > 0 {
+		o.outcomes[r] = end
 	}
 }
 
-// A passage is what became of a record's copies: the groups whose copy has met no loss and waits nowhere, by bit, and
-// how another one ended that was lost.
-type passage struct {
-	through uint32
-	retried uint32 // groups that have only copied it to try it again
-	end     eventlog.End
-	lost    recordID // the copy, or copy of a copy, that ended in that way; 0: none did
+// A forwardOutcome summarizes what happened to the forwarded copies of one record: a bit mask of
+// the groups whose copy was delivered, and the outcome of a copy that was lost, if any.
+type forwardOutcome struct {
+	deliveredGroups uint32
+	retryGroups     uint32 // bit mask of the groups that forwarded the record only to their retry topic
+	lossOutcome     eventlog.RecordOutcome
+	lostCopy        recordID // the copy, possibly several hops later, that was lost; 0 if none
 }
 
-// followCopies lets a record that groups copy end as its copies did. What has not arrived in their topic is still to be
-// read in its own.
-func (w *world) followCopies(counts []fateCount) {
-	if len(w.cluster.originals.ends) == 0 {
+// settleForwardedRecords gives each forwarded record the outcome of its copies. A record whose copy
+// has not reached the target topic counts as still in flight.
+func (w *world) settleForwardedRecords(counts []outcomeCounts) {
+	if len(w.cluster.originals.outcomes) == 0 {
 		return
 	}
-	copiers := make([]uint32, len(w.plan.topics)) // bits of the groups that copy what they read of a topic
-	for g := range w.plan.spec.Groups {
-		if spec := &w.plan.spec.Groups[g]; spec.Writer != nil {
+	forwarders := make([]uint32, len(w.topology.topics)) // by topic, the bit mask of the groups that forward it
+	for g := range w.topology.spec.Groups {
+		if spec := &w.topology.spec.Groups[g]; spec.Writer != nil {
 			for _, t := range spec.Topics {
-				copiers[t] |= 1 << w.plan.groups[g].bit
+				forwarders[t] |= 1 << w.topology.groups[g].bit
 			}
 		}
 	}
-	passages := w.passages(copiers)
+	outcomes := w.forwardOutcomes(forwarders)
 	for i := range w.cluster.batches {
 		b := &w.cluster.batches[i]
-		if b.fate == fateCommit || w.plan.producers[b.producer].member >= 0 {
+		if b.outcome == batchGroupRecord || w.topology.producers[b.producer].member >= 0 {
 			continue
 		}
-		c := &counts[w.plan.producers[b.producer].producer]
-		for r := b.first; r >= 0; r = w.cluster.records[r].next {
-			if was, is := w.cluster.originals.ends[r], passages[r].last(w.cluster.originals.ends[r], copiers[w.plan.partitions[b.partition].topic]); is != was {
-				c.ends[was]--
-				c.ends[is]++
-				w.tellEnd(r, is)
+		c := &counts[w.topology.producers[b.producer].specIndex]
+		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
+			if oldOutcome, newOutcome := w.cluster.originals.outcomes[r], outcomes[r].combinedOutcome(w.cluster.originals.outcomes[r], forwarders[w.topology.partitions[b.partition].topic]); newOutcome != oldOutcome {
+				c.byOutcome[oldOutcome]--
+				c.byOutcome[newOutcome]++
+				w.recordOutcome(r, newOutcome)
 				if w.recorder != nil {
-					w.recorder.Records[r].LostCopy = int32(passages[r].lost)
+					w.recorder.Records[r].LostForwardedRecord = int32(outcomes[r].lostCopy)
 				}
 			}
 		}
 	}
 }
 
-// passages are those of all records.
-func (w *world) passages(copiers []uint32) []passage {
-	all := make([]passage, len(w.cluster.records))
-	for id, from := range slices.Backward(w.cluster.originals.of) { // a copy of a copy comes later
+// forwardOutcomes returns the outcome of each record's forwarded copies, indexed by record ID.
+func (w *world) forwardOutcomes(forwarders []uint32) []forwardOutcome {
+	all := make([]forwardOutcome, len(w.cluster.records))
+	for id, from := range slices.Backward(w.cluster.originals.sources) { // backward, because a copy always has a higher ID than its source
 		if from.record < 0 {
 			continue
 		}
 		p := &all[from.record]
-		if from.open {
-			p.retried |= 1 << w.plan.groups[from.group].bit
+		if from.awaitsRetry {
+			p.retryGroups |= 1 << w.topology.groups[from.group].bit
 		}
 		lost := recordID(id)
-		if w.cluster.originals.ends[id] == eventlog.Delivered {
-			lost = all[id].lost
+		if w.cluster.originals.outcomes[id] == eventlog.Delivered {
+			lost = all[id].lostCopy
 		}
-		switch end := all[id].last(w.cluster.originals.ends[id], copiers[w.plan.copiesTo(from.group)]); end { //nolint:exhaustive // the others are read again
+		switch end := all[id].combinedOutcome(w.cluster.originals.outcomes[id], forwarders[w.topology.forwardingTopic(from.group)]); end { //nolint:exhaustive // the others are read again
 		case eventlog.Delivered:
-			p.through |= 1 << w.plan.groups[from.group].bit
+			p.deliveredGroups |= 1 << w.topology.groups[from.group].bit
 		case eventlog.LostAcked, eventlog.LostUnconfirmed, eventlog.LostRetention, eventlog.LostSkipped:
-			p.end, p.lost = end, lost
+			p.lossOutcome, p.lostCopy = end, lost
 		case eventlog.LostExpired:
 			// Only an exactly-once group reads the input of an aborted transaction again.
-			if all[id].end == end || from.timedOut && w.plan.spec.Groups[from.group].Delivery != scenario.ExactlyOnce {
-				p.end, p.lost = end, lost
+			if all[id].lossOutcome == end || from.timedOut && w.topology.spec.Groups[from.group].Delivery != scenario.ExactlyOnce {
+				p.lossOutcome, p.lostCopy = end, lost
 			}
 		case eventlog.LostClientCrash:
-			if w.plan.spec.Groups[from.group].Delivery == scenario.AtMostOnce { // nobody reads it again
-				p.end, p.lost = eventlog.LostSkipped, 0
+			if w.topology.spec.Groups[from.group].Delivery == scenario.AtMostOnce { // the source record is never read again
+				p.lossOutcome, p.lostCopy = eventlog.LostSkipped, 0
 			}
 		}
 	}
 	return all
 }
 
-// last is the end of a record with its copies, of which some groups make one.
-func (p *passage) last(own eventlog.End, copiers uint32) eventlog.End {
-	copiers |= p.retried
+// combinedOutcome returns a record's final outcome, given its outcome in its own topic and the bit
+// mask of the groups that forward it.
+func (p *forwardOutcome) combinedOutcome(sourceOutcome eventlog.RecordOutcome, forwarders uint32) eventlog.RecordOutcome {
+	forwarders |= p.retryGroups
 	switch {
-	case own != eventlog.Delivered || p.through&copiers == copiers:
-		return own
-	case p.end != eventlog.Unsettled:
-		return p.end
+	case sourceOutcome != eventlog.Delivered || p.deliveredGroups&forwarders == forwarders:
+		return sourceOutcome
+	case p.lossOutcome != eventlog.Unsettled:
+		return p.lossOutcome
 	}
 	return eventlog.InFlight
 }

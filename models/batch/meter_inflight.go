@@ -9,109 +9,113 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An UnderWay is what a partition's records are on their way to, at each instant of a run.
-type UnderWay struct {
-	// Alone are acknowledged records that the leader has alone: if its process dies, they are
-	// lost.
-	Alone []Stage
-	// Unread are written records that a group has not processed, by group that reads the topic:
-	// if the leader falls silent, they wait.
-	Unread [][]Stage
+// InFlight describes which of a partition's records are exposed to a fault at each instant of a
+// run.
+type InFlight struct {
+	// Unreplicated holds the spans in which acknowledged records exist only on the leader. They are
+	// lost if the leader's process dies during the span.
+	Unreplicated []InFlightSpan
+	// Unprocessed holds, for each group that reads the topic, the spans in which records are
+	// written but not processed yet. They are delayed if the leader becomes unresponsive during the
+	// span.
+	Unprocessed [][]InFlightSpan
 }
 
-// A Stage is a time that some records spend somewhere.
-type Stage struct {
-	Span    Gap
+// An InFlightSpan is a time span that a number of records spend in one state.
+type InFlightSpan struct {
+	Span    Interval
 	Records int64
 }
 
-// UnderWay runs replication number as Run does and tells, by partition of the scenario's topics,
-// what is under way. So one quiet run says of each of its instants what one with a fault says of
-// the instant of that.
-func (r *Runner) UnderWay(ctx context.Context, number int) (result.Replication, []UnderWay, error) {
-	r.stages = &stageMeter{world: &r.world, processed: make([][]sim.Time, len(r.plane.shared.plan.groups))}
-	defer func() { r.stages = nil }()
+// MeasureInFlight runs the given replication as Run does, and also returns the records in flight
+// for each partition of the scenario's topics. One run without faults thereby shows what a fault at
+// any instant would affect.
+func (r *Runner) MeasureInFlight(ctx context.Context, number int) (result.Replication, []InFlight, error) {
+	r.inFlightMeter = &inFlightMeter{world: &r.world, processedAt: make([][]sim.Time, len(r.model.prepared.plan.groups))}
+	defer func() { r.inFlightMeter = nil }()
 	out, err := r.Run(ctx, number)
 	if err != nil {
 		return out, nil, err
 	}
-	return out, r.stages.underWay(), nil
+	return out, r.inFlightMeter.results(), nil
 }
 
-// A stageMeter takes down when answers leave a leader's process, as what has left is not lost with
-// it (kafka.md J.1), and when groups process records. A nil one does nothing.
-type stageMeter struct {
-	world *world // looked at only
-	// By batch; Never: not yet.
-	acked, copied []sim.Time   // when its acknowledgement, and its copy for the next leader, left
-	processed     [][]sim.Time // by group: when it had processed all of it
+// An inFlightMeter records when responses leave a leader's process, because they survive its crash
+// from then on (docs/kafka.md J.1), and when groups process records. A nil meter does nothing.
+type inFlightMeter struct {
+	world *world // read only
+	// The following times are indexed by batch, and are Never until the event has happened.
+	ackSentAt, replicatedAt []sim.Time   // when the batch's acknowledgement, and its copy for the next leader, were sent
+	processedAt             [][]sim.Time // by group, when the batch's last record was processed
 }
 
-// sent takes a message that leaves a process at m.sentAt.
-func (x *stageMeter) sent(m *message) {
+// onSend records a message that leaves a process at m.sentAt.
+func (x *inFlightMeter) onSend(m *message) {
 	if x != nil {
-		x.note(m)
+		x.recordSend(m)
 	}
 }
 
-func (x *stageMeter) note(m *message) {
+func (x *inFlightMeter) recordSend(m *message) {
 	w := x.world
-	x.acked, x.copied = upTo(x.acked, len(w.cluster.batches)), upTo(x.copied, len(w.cluster.batches))
+	x.ackSentAt, x.replicatedAt = padWithNever(x.ackSentAt, len(w.cluster.batches)), padWithNever(x.replicatedAt, len(w.cluster.batches))
 	for k := range m.parts {
 		p := &m.parts[k]
 		switch {
-		case m.kind == msgProduceReply && scenario.Acks(m.acks) == scenario.AcksLeader && producer.ProduceError(p.code) == producer.ProduceOK:
-			x.acked[p.batch] = min(x.acked[p.batch], m.sentAt)
-		case m.kind == msgFetchReply && p.code == fetchOK && w.cluster.leadsNext(p.partition, m.to):
-			for _, e := range m.entries[p.low:p.high] {
-				x.copied[e.batch] = min(x.copied[e.batch], m.sentAt)
+		case m.kind == msgProduceReply && scenario.Acks(m.acks) == scenario.AcksLeader && producer.ProduceError(p.errorCode) == producer.ProduceOK:
+			x.ackSentAt[p.batch] = min(x.ackSentAt[p.batch], m.sentAt)
+		case m.kind == msgReplicaFetchReply && p.errorCode == fetchOK && w.cluster.isNextLeader(p.partition, m.to):
+			for _, e := range m.entries[p.firstEntry:p.endEntry] {
+				x.replicatedAt[e.batch] = min(x.replicatedAt[e.batch], m.sentAt)
 			}
 		}
 	}
 }
 
-// upTo gives each of n batches a time.
-func upTo(times []sim.Time, n int) []sim.Time {
+// padWithNever extends times to length n with sim.Never.
+func padWithNever(times []sim.Time, n int) []sim.Time {
 	for len(times) < n {
 		times = append(times, sim.Never)
 	}
 	return times
 }
 
-// read takes a record of a batch that a group has processed, the last one last.
-func (x *stageMeter) read(group int, batch batchID, at sim.Time) {
+// onProcessed records that a group has processed a record of a batch. The last call for a batch
+// determines its time.
+func (x *inFlightMeter) onProcessed(group int, batch batchID, at sim.Time) {
 	if x != nil {
-		x.processed[group] = upTo(x.processed[group], int(batch)+1)
-		x.processed[group][batch] = at
+		x.processedAt[group] = padWithNever(x.processedAt[group], int(batch)+1)
+		x.processedAt[group][batch] = at
 	}
 }
 
-// underWay are the times between one stage and the next, where that order held.
-func (x *stageMeter) underWay() []UnderWay {
+// results returns the in-flight spans of each partition. It omits spans that never ended or that
+// have no positive length.
+func (x *inFlightMeter) results() []InFlight {
 	w := x.world
-	by := make([]UnderWay, 0, len(w.plan.partitions))
-	for i := range w.plan.partitions {
-		if topic := &w.plan.topics[w.plan.partitions[i].topic]; !topic.internal { // they come last
-			by = append(by, UnderWay{Unread: make([][]Stage, len(topic.readers))})
+	partitions := make([]InFlight, 0, len(w.topology.partitions))
+	for i := range w.topology.partitions {
+		if topic := &w.topology.topics[w.topology.partitions[i].topic]; !topic.internal { // internal topics come last
+			partitions = append(partitions, InFlight{Unprocessed: make([][]InFlightSpan, len(topic.subscribers))})
 		}
 	}
-	for id := range x.acked {
+	for id := range x.ackSentAt {
 		b := &w.cluster.batches[id]
-		if b.fate == fateCommit {
+		if b.outcome == batchGroupRecord {
 			continue
 		}
-		add := func(to *[]Stage, from, until sim.Time) {
+		add := func(to *[]InFlightSpan, from, until sim.Time) {
 			if from < until && until != sim.Never {
-				*to = append(*to, Stage{Gap{sinceStart(from), sinceStart(until)}, int64(b.count)})
+				*to = append(*to, InFlightSpan{Interval{sinceStart(from), sinceStart(until)}, int64(b.recordCount)})
 			}
 		}
-		p := &by[b.partition]
-		add(&p.Alone, x.acked[id], x.copied[id])
-		for i, r := range w.plan.topics[w.plan.partitions[b.partition].topic].readers {
-			if done := x.processed[r.group]; id < len(done) && b.appended > 0 {
-				add(&p.Unread[i], b.at, done[id])
+		p := &partitions[b.partition]
+		add(&p.Unreplicated, x.ackSentAt[id], x.replicatedAt[id])
+		for i, r := range w.topology.topics[w.topology.partitions[b.partition].topic].subscribers {
+			if done := x.processedAt[r.group]; id < len(done) && b.appendCount > 0 {
+				add(&p.Unprocessed[i], b.firstAppendAt, done[id])
 			}
 		}
 	}
-	return by
+	return partitions
 }

@@ -12,112 +12,117 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A View is what the faults of one replication did. Its times count from the scenario's start.
-type View struct {
-	Partitions []PartitionView // of the scenario's topics
-	Fencings   int64
-	End        time.Duration // when all was well again
+// A FaultImpact describes the effects of the faults in one replication. Its times are measured from
+// the start of the scenario.
+type FaultImpact struct {
+	Partitions  []PartitionImpact // partitions of the scenario's topics, without internal ones
+	Fencings    int64
+	RecoveredAt time.Duration // when the cluster and its clients had fully recovered
 }
 
-// A PartitionView is what they did to one partition.
-type PartitionView struct {
+// A PartitionImpact describes the effects of a replication's faults on one partition.
+type PartitionImpact struct {
 	Topic, Number int
 
-	Stall Gap // the longest without an acknowledgement although a record waited; to Forever where none ever comes
+	Stall Interval // longest wait for an acknowledgement; ends at Forever if none ever arrives
 
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
-	Shrunk   time.Duration // since the start, when the ISR first lost a copy; 0: never
-	Failover time.Duration // from the first leader's end to the next one's registration; 0: there was none
+	FirstShrinkAt time.Duration // when the ISR first shrank, or 0 if it never did
+	Failover      time.Duration // time from the first leader's failure to the next election, or 0
 
-	LostAcked, Truncated, Phantom, Duplicated   int64 // records
-	LostUnconfirmed                             int64 // records sent with acks=0
-	Clean, Preferred, Unclean, Shrinks, Expands int64 // elections and changes of the ISR
+	LostAcked, Truncated, Phantom, Duplicated                                    int64 // numbers of records
+	LostUnconfirmed                                                              int64 // lost records that were sent with acks=0
+	CleanElections, PreferredElections, UncleanElections, ISRShrinks, ISRExpands int64 // numbers of elections and ISR changes
 
-	// Long is what became of records that were made long before each instant at which a fault begins
-	// or ends: in the first seconds (LongLasts) of the run, and then in as many, as long before each of
-	// the others. What was under way at the instant is not among them.
-	Long []Losses
+	// SteadyLosses holds, for each instant at which a fault begins or ends, the losses among
+	// records generated well before it, which excludes records in flight at the instant. The first
+	// entry covers the first SteadyWindow of the run. Each later entry covers a window of the same
+	// length that ends one SteadyWindow before its instant.
+	SteadyLosses []Losses
 
-	// Held is what was so just before each instant at which a fault begins or ends, and then
-	// at the end of the run.
-	Held []PartitionState
+	// States holds the partition's state just before each instant at which a fault begins or ends,
+	// followed by its state at the end of the run.
+	States []PartitionState
 
-	Reads []ReadView // by group that reads the topic
+	Groups []GroupImpact // one entry per group that reads the topic
 }
 
-// LongLasts is the time of which Long tells.
-const LongLasts = 4 * time.Second
+// SteadyWindow is the length of each window in PartitionImpact.SteadyLosses.
+const SteadyWindow = 4 * time.Second
 
-// Losses are numbers of records: those that were made, and of the acknowledged ones those that are in
-// no log any more, and those that some reader has missed.
-type Losses struct{ Made, Truncated, Acked int64 }
+// Losses counts the records generated in a window, the acknowledged ones among them that are no
+// longer in the log, and the acknowledged ones that at least one group never received.
+type Losses struct{ Generated, Truncated, LostAcked int64 }
 
-// A PartitionState is what a partition lacks, as reassess says it.
-type PartitionState = tally.Standing
+// A PartitionState describes a partition's health, such as whether it is leaderless or
+// under-replicated.
+type PartitionState = tally.PartitionHealth
 
-// A ReadView is what a group met in one partition.
-type ReadView struct {
-	Group      int
-	Wait       Gap // the longest that a record waited from its generation until it was processed
-	Silence    Gap // the longest without an answer to a fetch, whether there was a record or not
-	Disordered int64
-	// Visible is the last part of Wait, in which the record was below the high watermark and so counted as lag.
-	Visible time.Duration
+// A GroupImpact describes the effects of the faults on one consumer group in one partition.
+type GroupImpact struct {
+	Group           int
+	LongestWait     Interval // longest time from a record's generation to its processing
+	LongestFetchGap Interval // longest time without a fetch response, even an empty one
+	OutOfOrder      int64
+	// VisibleLag is the final part of LongestWait, in which the record was below the high watermark
+	// and so counted as lag.
+	VisibleLag time.Duration
 }
 
-// A Gap is a span of time.
-type Gap struct{ From, To time.Duration }
+// An Interval is a span of time, measured from the start of the scenario.
+type Interval struct{ From, To time.Duration }
 
-// View runs replication number as Run does, but only until all is well again: the faults are
-// over, each partition has a leader and all living copies in its ISR, writers are answered and
-// readers have caught up. It tells what that did to each partition.
-func (r *Runner) View(ctx context.Context, number int) (View, error) {
-	r.meter = newPartitionMeter(r.plane.shared.plan)
-	defer func() { r.meter = nil }()
+// MeasureImpact runs the given replication as Run does, but stops at full recovery, and returns the
+// impact on each partition. Recovery is complete when the faults are over, each partition has a
+// leader and all live replicas in its ISR, producers get acknowledgements, and consumers have
+// caught up.
+func (r *Runner) MeasureImpact(ctx context.Context, number int) (FaultImpact, error) {
+	r.partitionMeter = newPartitionMeter(r.model.prepared.plan)
+	defer func() { r.partitionMeter = nil }()
 	if _, err := r.Run(ctx, number); err != nil {
-		return View{}, err
+		return FaultImpact{}, err
 	}
 	w := &r.world
-	return View{Partitions: r.meter.views(w), Fencings: w.cluster.observed.fencings, End: sinceStart(w.engine.Now())}, nil
+	return FaultImpact{Partitions: r.partitionMeter.partitionImpacts(w), Fencings: w.cluster.metrics.fencingCount, RecoveredAt: sinceStart(w.engine.Now())}, nil
 }
 
-// A partitionMeter takes down by partition what a run only counts by topic, by producer or
-// by group. The world calls it where something happens; a nil one does nothing, and none
-// draws, schedules or changes anything.
+// A partitionMeter measures per partition what a normal run counts only per topic, producer or
+// group. A nil meter does nothing. The meter never draws random numbers, schedules events or
+// changes the world.
 type partitionMeter struct {
-	partitions []partitionCounts
-	reads      [][]ReadView       // by group and flat partition
-	answers    [][]sim.Time       // the last one to each of them
-	lagging    [][]time.Duration  // how long each has had lag since its last record, in whole samples
-	waiting    []sim.Time         // by partition: since when records wait at the end of the run; Never: none do
-	instants   []sim.Time         // at which faults begin or end, ascending
-	held       [][]PartitionState // by instant, as far as the run is, and partition
-	marks      []kafka.Offset     // by partition: where its log ended when all was well
-	marked     bool
+	partitions          []partitionCounts
+	groupImpacts        [][]GroupImpact    // indexed by group and flat partition
+	lastFetchResponseAt [][]sim.Time       // time of the last fetch response, by group and flat partition
+	lagDurations        [][]time.Duration  // time with lag since the last processed record, by group and flat partition
+	waitingSince        []sim.Time         // by partition, since when records are unacknowledged at the end of the run, or Never
+	faultInstants       []sim.Time         // times at which faults begin or end, in ascending order
+	states              [][]PartitionState // indexed by fault instant reached so far, then by partition
+	recoveryOffsets     []kafka.Offset     // by partition, the offset that consumers must reach for full recovery
+	hasRecoveryOffsets  bool
 }
 
 type partitionCounts struct {
-	failover, shrunk                            time.Duration
-	clean, preferred, unclean, shrinks, expands int64
+	failover, firstShrinkAt                                                      time.Duration
+	cleanElections, preferredElections, uncleanElections, isrShrinks, isrExpands int64
 }
 
-func newPartitionMeter(p *plan) *partitionMeter {
-	m := &partitionMeter{partitions: make([]partitionCounts, len(p.partitions)), marks: make([]kafka.Offset, len(p.partitions))}
-	m.waiting = slices.Repeat([]sim.Time{sim.Never}, len(p.partitions))
+func newPartitionMeter(p *topology) *partitionMeter {
+	m := &partitionMeter{partitions: make([]partitionCounts, len(p.partitions)), recoveryOffsets: make([]kafka.Offset, len(p.partitions))}
+	m.waitingSince = slices.Repeat([]sim.Time{sim.Never}, len(p.partitions))
 	for g := range p.groups {
-		m.reads = append(m.reads, make([]ReadView, len(p.groups[g].partitions)))
-		m.lagging = append(m.lagging, make([]time.Duration, len(p.groups[g].partitions)))
-		m.answers = append(m.answers, make([]sim.Time, len(p.groups[g].partitions)))
+		m.groupImpacts = append(m.groupImpacts, make([]GroupImpact, len(p.groups[g].partitions)))
+		m.lagDurations = append(m.lagDurations, make([]time.Duration, len(p.groups[g].partitions)))
+		m.lastFetchResponseAt = append(m.lastFetchResponseAt, make([]sim.Time, len(p.groups[g].partitions)))
 	}
 	for _, at := range FaultInstants(p.spec.Faults) {
-		m.instants = append(m.instants, sim.Time(prologue).Add(at))
+		m.faultInstants = append(m.faultInstants, sim.Time(prologueDuration).Add(at))
 	}
 	return m
 }
 
-// FaultInstants are those at which faults begin or end, ascending, each once. How long a
-// rolling restart takes is not known before.
+// FaultInstants returns the distinct times at which faults begin or end, in ascending order. It
+// omits the end of a rolling restart, which is not known in advance.
 func FaultInstants(faults []scenario.Fault) []time.Duration {
 	instants := make([]time.Duration, 0, 2*len(faults))
 	for i := range faults {
@@ -131,118 +136,122 @@ func FaultInstants(faults []scenario.Fault) []time.Duration {
 	return slices.Compact(instants)
 }
 
-// failedOver takes the time that a partition took to get another leader.
-func (m *partitionMeter) failedOver(p kafka.PartitionID, after time.Duration) {
+// onFailover records the duration of a partition's first failover.
+func (m *partitionMeter) onFailover(p kafka.PartitionID, after time.Duration) {
 	if m != nil && m.partitions[p].failover == 0 {
 		m.partitions[p].failover = after
 	}
 }
 
-// changed takes a partition's committed registration.
-func (m *partitionMeter) changed(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
+// onPartitionChange counts the election and ISR changes in a committed partition record.
+func (m *partitionMeter) onPartitionChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
 	if m == nil {
 		return
 	}
 	c := &m.partitions[change.Partition]
 	switch change.Election {
 	case kafka.CleanElection:
-		c.clean++
+		c.cleanElections++
 	case kafka.PreferredElection:
-		c.preferred++
+		c.preferredElections++
 	case kafka.UncleanElection, kafka.LastKnownLeaderElection:
-		c.unclean++
+		c.uncleanElections++
 	case kafka.NoElection:
 	}
 	if before.ISR&^change.State.ISR != 0 {
-		if c.shrinks++; c.shrunk == 0 {
-			c.shrunk = sinceStart(now)
+		if c.isrShrinks++; c.firstShrinkAt == 0 {
+			c.firstShrinkAt = sinceStart(now)
 		}
 	}
 	if change.State.ISR&^before.ISR != 0 {
-		c.expands++
+		c.isrExpands++
 	}
 }
 
-// unanswered takes since when records of a partition wait at the end of the run.
-func (m *partitionMeter) unanswered(p kafka.PartitionID, since sim.Time) {
+// setWaitingSince records since when a partition's records have been unacknowledged at the end of
+// the run.
+func (m *partitionMeter) setWaitingSince(p kafka.PartitionID, since sim.Time) {
 	if m != nil {
-		m.waiting[p] = since
+		m.waitingSince[p] = since
 	}
 }
 
-// delivered takes a record that a group has processed for the first time.
-func (m *partitionMeter) delivered(group int, flat flatID, generated, now sim.Time) {
+// onDelivered updates a group's longest wait when it processes a record for the first time.
+func (m *partitionMeter) onDelivered(group int, flat groupPartitionID, generated, now sim.Time) {
 	if m == nil {
 		return
 	}
-	if read := &m.reads[group][flat]; now.Sub(generated) > read.Wait.To-read.Wait.From {
-		read.Wait, read.Visible = Gap{From: sinceStart(generated), To: sinceStart(now)}, m.lagging[group][flat]
+	if read := &m.groupImpacts[group][flat]; now.Sub(generated) > read.LongestWait.To-read.LongestWait.From {
+		read.LongestWait, read.VisibleLag = Interval{From: sinceStart(generated), To: sinceStart(now)}, m.lagDurations[group][flat]
 	}
-	m.lagging[group][flat] = 0
+	m.lagDurations[group][flat] = 0
 }
 
-// sampleLag notes the partitions in which a group has lag now.
+// sampleLag adds one sampling interval to each partition in which a group currently has lag.
 func (m *partitionMeter) sampleLag(w *world) {
-	for g := range w.plan.groups {
-		for flat, read := range w.plan.groups[g].partitions {
-			if rep, led := w.cluster.highWatermark(read.partition); led && rep.hw > w.cluster.processedUpTo(&w.cluster.consumers.groups[g], int32(flat)) {
-				m.lagging[g][flat] += tickStep
+	for g := range w.topology.groups {
+		for flat, read := range w.topology.groups[g].partitions {
+			if rep, hasLeader := w.cluster.leaderOf(read.partition); hasLeader && rep.hw > w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(flat)) {
+				m.lagDurations[g][flat] += sampleInterval
 			}
 		}
 	}
 }
 
-// heard takes an answer to a group's fetch.
-func (m *partitionMeter) heard(group int, flat flatID, now, from sim.Time) {
+// onFetchResponse updates the longest gap between fetch responses for a group's partition. Time
+// before from is ignored.
+func (m *partitionMeter) onFetchResponse(group int, flat groupPartitionID, now, from sim.Time) {
 	if m == nil {
 		return
 	}
-	last := &m.answers[group][flat]
-	if silence := &m.reads[group][flat].Silence; now.Sub(max(*last, from)) > silence.To-silence.From {
-		*silence = Gap{From: sinceStart(max(*last, from)), To: sinceStart(now)}
+	last := &m.lastFetchResponseAt[group][flat]
+	if silence := &m.groupImpacts[group][flat].LongestFetchGap; now.Sub(max(*last, from)) > silence.To-silence.From {
+		*silence = Interval{From: sinceStart(max(*last, from)), To: sinceStart(now)}
 	}
 	*last = now
 }
 
-// disordered takes a record that a group has processed after a later one.
-func (m *partitionMeter) disordered(group int, flat flatID) {
+// onOutOfOrder counts a record that a group has processed after a later one.
+func (m *partitionMeter) onOutOfOrder(group int, flat groupPartitionID) {
 	if m != nil {
-		m.reads[group][flat].Disordered++
+		m.groupImpacts[group][flat].OutOfOrder++
 	}
 }
 
-// longestAnswer is how long a healthy partition takes at most to answer a writer: with
-// less than that no outage is left.
-const longestAnswer = time.Second
+// maxHealthyAckLatency is the longest time that a healthy partition takes to acknowledge a write. A
+// shorter wait does not count as an outage.
+const maxHealthyAckLatency = time.Second
 
-// tick looks at the partitions in every sample. It says whether all is well again: it was so
-// at some earlier instant, and readers have processed since then what the logs held at that one.
+// tick samples the partitions and reports whether recovery is complete: all partitions were healthy
+// at some instant, and consumers have since processed everything that the logs contained at that
+// instant.
 func (m *partitionMeter) tick(w *world, now sim.Time) bool {
 	if m == nil {
 		return false
 	}
 	m.sampleLag(w)
-	for len(m.held) < len(m.instants) && m.instants[len(m.held)] <= now.Add(tickStep) {
-		m.held = append(m.held, w.partitionStates())
+	for len(m.states) < len(m.faultInstants) && m.faultInstants[len(m.states)] <= now.Add(sampleInterval) {
+		m.states = append(m.states, w.partitionStates())
 	}
-	if len(m.held) < len(m.instants) || now < m.instants[len(m.instants)-1] || !w.rollingOver() {
+	if len(m.states) < len(m.faultInstants) || now < m.faultInstants[len(m.faultInstants)-1] || !w.areRollingRestartsDone() {
 		return false
 	}
-	if !m.marked {
-		away := w.stayAway()
-		for p := range w.plan.partitions {
-			if !w.whole(now, kafka.PartitionID(p), away) {
+	if !m.hasRecoveryOffsets {
+		down := w.permanentlyDownBrokers()
+		for p := range w.topology.partitions {
+			if !w.isPartitionRecovered(now, kafka.PartitionID(p), down) {
 				return false
 			}
-			m.marks[p] = w.willCommit(kafka.PartitionID(p))
+			m.recoveryOffsets[p] = w.eventualHighWatermark(kafka.PartitionID(p))
 		}
-		m.marked = true
+		m.hasRecoveryOffsets = true
 	}
-	for g := range w.plan.groups {
-		for flat, read := range w.plan.groups[g].partitions {
-			// A position beyond the end of the log is that of a consumer which has yet to notice a truncation.
-			position := w.cluster.processedUpTo(&w.cluster.consumers.groups[g], int32(flat))
-			if rep, led := w.cluster.highWatermark(read.partition); position < m.marks[read.partition] || led && position > rep.log.end {
+	for g := range w.topology.groups {
+		for flat, read := range w.topology.groups[g].partitions {
+			// A position beyond the end of the log means that the consumer has not noticed a
+			// truncation yet.
+			position := w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(flat))
+			if rep, hasLeader := w.cluster.leaderOf(read.partition); position < m.recoveryOffsets[read.partition] || hasLeader && position > rep.log.end {
 				return false
 			}
 		}
@@ -250,165 +259,169 @@ func (m *partitionMeter) tick(w *world, now sim.Time) bool {
 	return true
 }
 
-// willCommit is the offset up to which a partition's log is or will be committed, once its ISR is what it will be.
-func (w *world) willCommit(p kafka.PartitionID) kafka.Offset {
-	rep, led := w.cluster.highWatermark(p)
+// eventualHighWatermark returns the offset up to which a partition's current log is committed, or
+// will be once its ISR is stable.
+func (w *world) eventualHighWatermark(p kafka.PartitionID) kafka.Offset {
+	rep, hasLeader := w.cluster.leaderOf(p)
 	switch {
-	case !led:
+	case !hasLeader:
 		return 0
-	case w.cluster.observed.partitions[p].UnderMinISR:
+	case w.cluster.metrics.partitions[p].UnderMinISR:
 		return rep.hw
 	}
 	return rep.log.end
 }
 
-// partitionStates are those of all partitions now.
+// partitionStates returns the current state of every partition.
 func (w *world) partitionStates() []PartitionState {
-	states := make([]PartitionState, len(w.plan.partitions))
+	states := make([]PartitionState, len(w.topology.partitions))
 	for p := range states {
-		states[p] = w.cluster.observed.partitions[p].Standing
+		states[p] = w.cluster.metrics.partitions[p].PartitionHealth
 	}
 	return states
 }
 
-// rollingOver says whether no rolling restart is under way or to come.
-func (w *world) rollingOver() bool {
+// areRollingRestartsDone reports whether all of the scenario's rolling restarts have finished.
+func (w *world) areRollingRestartsDone() bool {
 	for i := range w.injector.faults.rolling {
-		if w.plan.spec.Faults[i].Kind == scenario.RollingRestart && !w.injector.faults.rolling[i].finished {
+		if w.topology.spec.Faults[i].Kind == scenario.RollingRestart && !w.injector.faults.rolling[i].finished {
 			return false
 		}
 	}
 	return true
 }
 
-// stayAway are the brokers that a fault has taken for good.
-func (w *world) stayAway() []bool {
-	away := make([]bool, w.plan.brokers)
+// permanentlyDownBrokers reports, for each broker, whether a fault has taken it down permanently.
+func (w *world) permanentlyDownBrokers() []bool {
+	down := make([]bool, w.topology.brokerCount)
 	for i := range w.injector.faults.active {
-		if w.plan.spec.Faults[i].Duration != scenario.Forever {
+		if w.topology.spec.Faults[i].Duration != scenario.Forever {
 			continue
 		}
 		for _, n := range w.injector.faults.active[i].nodes {
-			if int(n) < w.plan.brokers {
-				away[n] = !w.cluster.answers(n) || w.plan.spec.Faults[i].Kind == scenario.BrokerStop // it answers while it shuts down
+			if int(n) < w.topology.brokerCount {
+				down[n] = !w.cluster.isResponsive(n) || w.topology.spec.Faults[i].Kind == scenario.BrokerStop // a stopping broker still responds
 			}
 		}
 	}
-	return away
+	return down
 }
 
-// whole says whether a partition has a leader that answers, and an ISR of all copies that are
-// not away for good; or whether it will never take a write again, as too few copies are left.
-func (w *world) whole(now sim.Time, p kafka.PartitionID, away []bool) bool {
-	s, v := &w.cluster.control.image[p], &w.cluster.observed.partitions[p]
+// isPartitionRecovered reports whether a partition has a responsive leader and an ISR of exactly
+// the replicas that are not permanently down. It also returns true if too few replicas remain for
+// the partition ever to accept a write again.
+func (w *world) isPartitionRecovered(now sim.Time, p kafka.PartitionID, down []bool) bool {
+	s, v := &w.cluster.controlPlane.image[p], &w.cluster.metrics.partitions[p]
 	if s.Leader == kafka.NoReplica {
-		return !slices.ContainsFunc(w.cluster.assigned[p], func(id kafka.BrokerID) bool { return !away[id-1] })
+		return !slices.ContainsFunc(w.cluster.assignments[p], func(id kafka.BrokerID) bool { return !down[id-1] })
 	}
-	refused := v.all && v.UnderMinISR
-	if v.Leaderless || (v.waiting > 0 && !refused && now.Sub(v.gapFrom) > longestAnswer) {
+	rejectsWrites := v.usesAcksAll && v.UnderMinISR
+	if v.Leaderless || (v.unackedRecords > 0 && !rejectsWrites && now.Sub(v.ackGapStart) > maxHealthyAckLatency) {
 		return false
 	}
-	for i, id := range w.cluster.assigned[p] {
-		if s.ISR.Has(kafka.ReplicaIndex(i)) == away[id-1] {
+	for i, id := range w.cluster.assignments[p] {
+		if s.ISR.Has(kafka.ReplicaIndex(i)) == down[id-1] {
 			return false
 		}
 	}
 	return true
 }
 
-// views are the partitions of the scenario's topics, when the run is over.
-func (m *partitionMeter) views(w *world) []PartitionView {
-	m.held = append(m.held, w.partitionStates())
-	views := make([]PartitionView, 0, len(w.plan.partitions))
-	for p := range w.plan.partitions {
-		at, c, v := &w.plan.partitions[p], &m.partitions[p], &w.cluster.observed.partitions[p]
-		if w.plan.topics[at.topic].internal {
-			break // they come last
+// partitionImpacts returns the impact on each partition of the scenario's topics at the end of the
+// run.
+func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
+	m.states = append(m.states, w.partitionStates())
+	impacts := make([]PartitionImpact, 0, len(w.topology.partitions))
+	for p := range w.topology.partitions {
+		at, c, v := &w.topology.partitions[p], &m.partitions[p], &w.cluster.metrics.partitions[p]
+		if w.topology.topics[at.topic].internal {
+			break // internal topics come last
 		}
-		view := PartitionView{
-			Topic: at.topic, Number: at.number, Failover: c.failover, Shrunk: c.shrunk,
-			Leaderless: v.leaderlessTime, UnderReplicated: v.underReplicatedTime, UnderMinISR: v.underMinTime, Unavailable: v.unavailableTime,
-			Clean: c.clean, Preferred: c.preferred, Unclean: c.unclean, Shrinks: c.shrinks, Expands: c.expands,
-			Long: make([]Losses, len(m.instants)),
+		impact := PartitionImpact{
+			Topic: at.topic, Number: at.number, Failover: c.failover, FirstShrinkAt: c.firstShrinkAt,
+			Leaderless: v.leaderlessTime, UnderReplicated: v.underReplicatedTime, UnderMinISR: v.underMinISRTime, Unavailable: v.unavailableTime,
+			CleanElections: c.cleanElections, PreferredElections: c.preferredElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpands,
+			SteadyLosses: make([]Losses, len(m.faultInstants)),
 		}
-		if v.stall > 0 {
-			view.Stall = Gap{From: sinceStart(v.stallFrom), To: sinceStart(v.stallFrom.Add(v.stall))}
+		if v.longestStall > 0 {
+			impact.Stall = Interval{From: sinceStart(v.longestStallStart), To: sinceStart(v.longestStallStart.Add(v.longestStall))}
 		}
-		if v.Unavailable && m.waiting[p] != sim.Never {
-			view.Stall = Gap{From: sinceStart(m.waiting[p]), To: scenario.Forever}
+		if v.Unavailable && m.waitingSince[p] != sim.Never {
+			impact.Stall = Interval{From: sinceStart(m.waitingSince[p]), To: scenario.Forever}
 		}
-		for _, states := range m.held {
-			view.Held = append(view.Held, states[p])
+		for _, states := range m.states {
+			impact.States = append(impact.States, states[p])
 		}
-		for _, r := range w.plan.topics[at.topic].readers {
-			flat := r.flat + int32(at.number)
-			m.heard(r.group, flat, w.engine.Now(), w.cluster.observed.warmupEnds) // who still waits for an answer
-			read := m.reads[r.group][flat]
+		for _, r := range w.topology.topics[at.topic].subscribers {
+			flat := r.firstGroupPartition + int32(at.number)
+			m.onFetchResponse(r.group, flat, w.engine.Now(), w.cluster.metrics.warmupEnd) // closes the gap of a consumer that is still waiting
+			read := m.groupImpacts[r.group][flat]
 			read.Group = r.group
-			view.Reads = append(view.Reads, read)
+			impact.Groups = append(impact.Groups, read)
 		}
-		views = append(views, view)
+		impacts = append(impacts, impact)
 	}
 	for id := range w.cluster.batches {
-		if b := &w.cluster.batches[id]; b.fate != fateCommit {
-			m.countMade(w, &views[b.partition], b)
-			m.countLosses(w, &views[b.partition], b)
+		if b := &w.cluster.batches[id]; b.outcome != batchGroupRecord {
+			m.countGenerated(w, &impacts[b.partition], b)
+			m.countLosses(w, &impacts[b.partition], b)
 		}
 	}
-	return views
+	return impacts
 }
 
-// countMade adds the records of a batch to those that were made long before.
-func (m *partitionMeter) countMade(w *world, view *PartitionView, b *batchState) {
-	for r := b.first; r >= 0; r = w.cluster.records[r].next {
-		if i := m.longBefore(w.cluster.records[r].at); i >= 0 {
-			view.Long[i].Made++
+// countGenerated counts the records of a batch that were generated in a steady window.
+func (m *partitionMeter) countGenerated(w *world, impact *PartitionImpact, b *batchState) {
+	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
+		if i := m.steadyWindowOf(w.cluster.records[r].createdAt); i >= 0 {
+			impact.SteadyLosses[i].Generated++
 		}
 	}
 }
 
-// countLosses adds what became of a batch, after the ledger was settled and by its rules
-// (settleLog, settleBatch).
-func (m *partitionMeter) countLosses(w *world, view *PartitionView, b *batchState) {
-	if b.found > 0 {
-		view.Duplicated += int64(b.found-1) * int64(b.count)
-		if b.fate == fateFailed && !b.aborted {
-			view.Phantom += int64(b.count)
+// countLosses adds a batch's lost and duplicated records to a partition's impact. It must be called
+// after the ledger is settled, and follows the rules of settleLog and settleBatch.
+func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, b *batchState) {
+	if b.finalLogCount > 0 {
+		impact.Duplicated += int64(b.finalLogCount-1) * int64(b.recordCount)
+		if b.outcome == batchFailed && !b.aborted {
+			impact.Phantom += int64(b.recordCount)
 		}
 		return
 	}
-	if b.fate != fateAcked || b.retired || b.aborted {
+	if b.outcome != batchAcked || b.deletedByRetention || b.aborted {
 		return
 	}
-	mask := w.plan.topics[w.plan.partitions[b.partition].topic].groupBits
-	for r := b.first; r >= 0; r = w.cluster.records[r].next {
+	mask := w.topology.topics[w.topology.partitions[b.partition].topic].groupMask
+	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
 		var lost Losses
-		if b.appended > 0 {
+		if b.appendCount > 0 {
 			lost.Truncated = 1
 		}
-		if mask == 0 || w.cluster.records[r].done&mask != mask {
-			lost.Acked = 1
+		if mask == 0 || w.cluster.records[r].processedBy&mask != mask {
+			lost.LostAcked = 1
 		}
-		if w.cluster.producer[b.producer].config.Acks == acksNone {
-			view.LostUnconfirmed += lost.Acked
+		if w.cluster.producers[b.producer].config.Acks == acksNone {
+			impact.LostUnconfirmed += lost.LostAcked
 			continue
 		}
-		view.Truncated += lost.Truncated
-		view.LostAcked += lost.Acked
-		if i := m.longBefore(w.cluster.records[r].at); i >= 0 {
-			view.Long[i].Truncated += lost.Truncated
-			view.Long[i].Acked += lost.Acked
+		impact.Truncated += lost.Truncated
+		impact.LostAcked += lost.LostAcked
+		if i := m.steadyWindowOf(w.cluster.records[r].createdAt); i >= 0 {
+			impact.SteadyLosses[i].Truncated += lost.Truncated
+			impact.SteadyLosses[i].LostAcked += lost.LostAcked
 		}
 	}
 }
 
-// longBefore is the instant of which a record tells that was made at a time; −1: none.
-func (m *partitionMeter) longBefore(at sim.Time) int {
-	if sinceStart(at) < LongLasts && len(m.instants) > 0 {
+// steadyWindowOf returns the index of the steady window (see PartitionImpact.SteadyLosses) that
+// contains time at, or -1 if there is none.
+func (m *partitionMeter) steadyWindowOf(at sim.Time) int {
+	if sinceStart(at) < SteadyWindow && len(m.faultInstants) > 0 {
 		return 0
 	}
-	i := sort.Search(len(m.instants), func(i int) bool { return m.instants[i].Sub(at) > LongLasts })
-	if i == 0 || i == len(m.instants) || m.instants[i].Sub(at) > 2*LongLasts {
+	i := sort.Search(len(m.faultInstants), func(i int) bool { return m.faultInstants[i].Sub(at) > SteadyWindow })
+	if i == 0 || i == len(m.faultInstants) || m.faultInstants[i].Sub(at) > 2*SteadyWindow {
 		return -1
 	}
 	return i

@@ -13,364 +13,369 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Linux's TCP sends again what is not acknowledged after 200 ms plus the smoothed time
-// that acknowledgements take; after the same time once more, since the first was a probe
-// that the back-off does not count; and then after twice the wait each time. A SYN is
-// repeated each second, and only after the fifth time the waits double, since kernel 6.5
-// (net/ipv4/tcp_output.c, tcp_schedule_loss_probe and tcp_send_loss_probe;
+// Linux TCP retransmits unacknowledged data after 200 ms plus the smoothed round-trip time. The
+// second retransmission follows after the same interval, because the first is a loss probe that
+// does not count toward the backoff. After that the interval doubles each time. Since kernel 6.5, a
+// SYN is retransmitted every second, and the interval starts doubling only after the fifth
+// retransmission (net/ipv4/tcp_output.c, tcp_schedule_loss_probe and tcp_send_loss_probe;
 // net/ipv4/tcp_timer.c, tcp_retransmit_timer; TCP_RTO_MIN, TCP_TIMEOUT_INIT,
 // tcp_syn_linear_timeouts).
 const (
-	tcpRetransmit    = 200 * time.Millisecond
-	tcpRepeats       = 1
-	tcpSYNRetransmit = time.Second
-	tcpSYNRepeats    = 4
-	tcpLongest       = 120 * time.Second // TCP_RTO_MAX
-	// tcpDelayedAck is when a receiver acknowledges at the latest that has nothing to
-	// send, to which the acknowledgement would be added (TCP_DELACK_MIN).
+	tcpMinRTO           = 200 * time.Millisecond
+	tcpLinearRetries    = 1
+	tcpSYNTimeout       = time.Second
+	tcpSYNLinearRetries = 4
+	tcpMaxRTO           = 120 * time.Second // TCP_RTO_MAX
+	// tcpDelayedAck is the longest time a receiver delays an ACK when it has no data to piggyback
+	// it on (TCP_DELACK_MIN).
 	tcpDelayedAck = 40 * time.Millisecond
-	// tcpSmoothing: a new one counts an eighth (RFC 6298).
-	tcpSmoothing = 8
+	// tcpRTTSmoothing gives each new RTT sample a weight of 1/8 (RFC 6298).
+	tcpRTTSmoothing = 8
 )
 
-// Kafka's socket buffers: what a receiver lets a sender have on the way
-// (socket.receive.buffer.bytes of a broker and its socket.send.buffer.bytes,
-// replica.socket.receive.buffer.bytes, and receive.buffer.bytes of a Java
-// consumer; kgo leaves its own to the kernel, which lets them grow).
+// Kafka's socket buffer sizes limit the bytes in flight on a connection. They are the defaults of a
+// broker's socket.receive.buffer.bytes and socket.send.buffer.bytes, of
+// replica.socket.receive.buffer.bytes, and of a Java consumer's receive.buffer.bytes. kgo leaves
+// its buffers to the kernel's autotuning.
 const (
-	brokerWindow   = 100 << 10
-	replicaWindow  = 64 << 10
-	consumerWindow = 64 << 10
+	brokerSocketBuffer   = 100 << 10
+	replicaSocketBuffer  = 64 << 10
+	consumerSocketBuffer = 64 << 10
 )
 
-// latencySteps is the number of equally likely delays that stand for a
-// lognormal: quantiles (i + ½)/latencySteps. The largest lies at z = 3.66, which
-// keeps the tail to 1.2e-4.
+// A lognormal delay is approximated by latencySteps equally likely values, the quantiles (i +
+// ½)/latencySteps. The largest is at z = 3.66, so the tail is represented down to a probability of
+// 1.2e-4.
 const (
 	latencyBits  = 12
 	latencySteps = 1 << latencyBits
 )
 
-// A latencyTable is a lognormal delay as equally likely values, in ns.
+// A latencyTable approximates a lognormal delay by equally likely values, in nanoseconds.
 type latencyTable [latencySteps]int32
 
-func newLatencyTable(law scenario.Latency, share float64) *latencyTable {
+func newLatencyTable(latency scenario.Latency, share float64) *latencyTable {
 	sigma := 0.0
-	if law.P99 > law.Median {
-		sigma = math.Log(float64(law.P99)/float64(law.Median)) / rng.Z99
+	if latency.P99 > latency.Median {
+		sigma = math.Log(float64(latency.P99)/float64(latency.Median)) / rng.Z99
 	}
 	t := new(latencyTable)
 	for i := range t {
 		z := distuv.UnitNormal.Quantile((float64(i) + 0.5) / latencySteps)
-		t[i] = int32(min(math.MaxInt32, share*float64(law.Median)*math.Exp(sigma*z)))
+		t[i] = int32(min(math.MaxInt32, share*float64(latency.Median)*math.Exp(sigma*z)))
 	}
 	return t
 }
 
-// class is the row of a node in the matrix of round-trip times: each server has its own, and
-// all clients share one.
-func (n *network) class(node nodeID) int { return min(int(node), n.plan.servers) }
+// rttIndex returns a node's row in the round-trip time matrix. Each server has its own row, and all
+// clients share one.
+func (n *network) rttIndex(node nodeID) int { return min(int(node), n.topology.serverCount) }
 
-// send lets a process send a message from ready on.
+// send makes the sending process transmit a message no earlier than ready.
 func (n *network) send(id msgID, ready sim.Time) {
 	m := &n.messages[id]
 	switch {
-	case !n.client(m.from):
-		n.ship(id, ready)
+	case !n.isClient(m.from):
+		n.transmit(id, ready)
 	case ready > n.engine.Now():
-		m.sentAt, m.leftAt = sim.Never, sim.Never
-		n.engine.Schedule(ready, evLeave, m.from, int64(id))
+		m.sentAt, m.leftMachineAt = sim.Never, sim.Never
+		n.engine.Schedule(ready, evClientSend, m.from, int64(id))
 	default:
-		m.sentAt, m.leftAt = sim.Never, sim.Never
-		n.leave(ready, id)
+		m.sentAt, m.leftMachineAt = sim.Never, sim.Never
+		n.clientSend(ready, id)
 	}
 }
 
-// leave is a client's work on a request that it sends.
-func (n *network) leave(now sim.Time, id msgID) {
+// clientSend charges a client the CPU time for sending a request and then transmits the request.
+func (n *network) clientSend(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	if n.waits(now, int(m.to), id, evLeave, m.from) {
+	if n.enqueueIfCPUBusy(now, int(m.to), id, evClientSend, m.from) {
 		return
 	}
-	m.turn = false
-	n.ship(id, n.machines.Client(int(m.to), m.from, now, n.clientCost(m.to, m.from)).Add(n.clientDelay(m.to, m.stream)))
+	m.grantedCPU = false
+	n.transmit(id, n.machines.RunClientWork(int(m.to), m.from, now, n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.stream)))
 }
 
-// ship puts a message on the network: it leaves the process at ready, the machine when
-// its NIC has sent it, and arrives half a round trip later.
-func (n *network) ship(id msgID, ready sim.Time) {
+// transmit puts a message on the network. The message leaves the process at ready, leaves the
+// machine once the NIC has sent it, and arrives half a round trip later.
+func (n *network) transmit(id msgID, ready sim.Time) {
 	m := &n.messages[id]
-	m.sentAt, m.leftAt = ready, ready
-	n.stages.sent(m)
-	if int(m.from) < n.plan.brokers && !m.outOfBand() {
-		m.leftAt = n.machines.NetworkOut(int(m.from), ready, m.bytes)
+	m.sentAt, m.leftMachineAt = ready, ready
+	n.inFlightMeter.onSend(m)
+	if int(m.from) < n.topology.brokerCount && !m.isControlPlane() {
+		m.leftMachineAt = n.machines.NetworkOut(int(m.from), ready, m.bytes)
 		n.brokers[m.from].bytesOut += m.bytes
 	}
-	arrive := m.leftAt.Add(n.latency(m))
-	if n.client(m.to) {
-		arrive = arrive.Add(n.clientDelay(m.from, m.stream))
+	arrive := m.leftMachineAt.Add(n.drawLatency(m))
+	if n.isClient(m.to) {
+		arrive = arrive.Add(n.drawClientDelay(m.from, m.stream))
 	}
-	if m.bytes > replicaWindow {
-		arrive = arrive.Add(n.windowWait(m, n.window(m)))
+	if m.bytes > replicaSocketBuffer {
+		arrive = arrive.Add(n.flowControlDelay(m, n.receiveWindow(m)))
 	}
-	if n.linkFaults > 0 {
-		f := &n.links[n.link(m.from, m.to)]
-		if f.cuts > 0 {
-			m.stuck = true
-			n.stuck = append(n.stuck, id)
+	if n.linkFaultCount > 0 {
+		f := &n.links[n.linkIndex(m.from, m.to)]
+		if f.blockCount > 0 {
+			m.blocked = true
+			n.blockedMessages = append(n.blockedMessages, id)
 			return
 		}
-		arrive = arrive.Add(n.linkDelay(f, m.stream))
+		arrive = arrive.Add(n.drawLinkDelay(f, m.stream))
 	}
-	n.arriveAt(arrive, id)
+	n.scheduleArrival(arrive, id)
 }
 
-// arriveAt lets a message arrive, behind those that were sent on its connection before.
-func (n *network) arriveAt(at sim.Time, id msgID) {
+// scheduleArrival schedules a message's arrival, no earlier than that of previous messages on the
+// same connection.
+func (n *network) scheduleArrival(at sim.Time, id msgID) {
 	m := &n.messages[id]
 	if m.conn >= 0 {
-		last := n.connections.arrival(m, n.client(m.to))
+		last := n.connections.lastArrival(m, n.isClient(m.to))
 		at = max(at, *last)
 		*last = at
 	}
 	n.engine.Schedule(at, evArrive, m.to, int64(id))
 }
 
-// client says whether a node is a client. Clients talk to brokers only.
-func (n *network) client(node nodeID) bool { return int(node) >= n.plan.servers }
+// isClient reports whether a node is a producer or consumer. Clients connect only to brokers.
+func (n *network) isClient(node nodeID) bool { return int(node) >= n.topology.serverCount }
 
-// clientCost is the processor time that a request to broker b and its answer take a client.
-func (n *network) clientCost(b, client nodeID) time.Duration {
+// clientCPUTime returns the CPU time that a client spends on one request to broker b and its
+// response.
+func (n *network) clientCPUTime(b, client nodeID) time.Duration {
 	h := n.machines.host.Hardware(int(b))
-	if h.JavaClientCPU > 0 && n.library(client) == scenario.Java {
+	if h.JavaClientCPU > 0 && n.clientLibrary(client) == scenario.Java {
 		return h.JavaClientCPU
 	}
 	return h.ClientCPU
 }
 
-// library is whose client a client node is.
-func (n *network) library(node nodeID) scenario.Client {
-	if int(node) >= n.plan.memberAt {
-		return n.plan.spec.Groups[n.plan.members[n.memberOf(node)].group].Client
+// clientLibrary returns the Kafka client library that a client node uses.
+func (n *network) clientLibrary(node nodeID) scenario.Client {
+	if int(node) >= n.topology.firstMemberNode {
+		return n.topology.spec.Groups[n.topology.members[n.memberOf(node)].group].Client
 	}
-	return n.plan.spec.Producers[n.plan.producers[n.producerOf(node)].producer].Client
+	return n.topology.spec.Producers[n.topology.producers[n.producerOf(node)].specIndex].Client
 }
 
-// clientDelay draws how long a client that talks to broker b takes to send a request,
-// or to hand on its answer.
-func (n *network) clientDelay(b nodeID, stream int32) time.Duration {
-	return n.drawn(n.shared.clients[b], stream)
+// drawClientDelay draws the time that a client of broker b takes to send a request or to deliver a
+// response to the application.
+func (n *network) drawClientDelay(b nodeID, stream int32) time.Duration {
+	return n.drawDelay(n.prepared.clientDelays[b], stream)
 }
 
-// latency draws the one-way delay of a message.
-func (n *network) latency(m *message) time.Duration {
-	return n.delayBetween(m.from, m.to, m.stream)
+// drawLatency draws the one-way network delay of a message.
+func (n *network) drawLatency(m *message) time.Duration {
+	return n.drawOneWayDelay(m.from, m.to, m.stream)
 }
 
-// delayBetween draws a one-way delay between two nodes: half the round trip of
-// their racks.
-func (n *network) delayBetween(from, to nodeID, stream int32) time.Duration {
-	return n.delayDrawn(from, to, n.netStreams[stream].Uint64())
+// drawOneWayDelay draws the network delay between two nodes, which is half the round-trip time
+// between their racks.
+func (n *network) drawOneWayDelay(from, to nodeID, stream int32) time.Duration {
+	return n.delayFromRandomBits(from, to, n.netStreams[stream].Uint64())
 }
 
-// delayDrawn is the delay that a random word stands for.
-func (n *network) delayDrawn(from, to nodeID, word uint64) time.Duration {
-	rtt := &n.shared.rtts[n.class(from)*(n.plan.servers+1)+n.class(to)]
-	table := rtt.cross
-	if n.rack[from] == n.rack[to] {
-		table = rtt.same
+// delayFromRandomBits maps 64 random bits to a one-way delay between two nodes.
+func (n *network) delayFromRandomBits(from, to nodeID, bits uint64) time.Duration {
+	rtt := &n.prepared.rtts[n.rttIndex(from)*(n.topology.serverCount+1)+n.rttIndex(to)]
+	table := rtt.crossRack
+	if n.nodeRack[from] == n.nodeRack[to] {
+		table = rtt.sameRack
 	}
-	return time.Duration(table[word>>(64-latencyBits)])
+	return time.Duration(table[bits>>(64-latencyBits)])
 }
 
-// windowWait is how much longer than its first bytes a message takes because its
-// receiver's socket buffer holds only window bytes: for each further one the
-// sender waits for a round trip, as far as sending the last one took less. A
-// broker is at one end at least.
-func (n *network) windowWait(m *message, window int64) time.Duration {
+// flowControlDelay returns the extra transfer time of a message that exceeds the receiver's socket
+// buffer of window bytes. For each additional window, the sender waits one round trip minus the
+// time spent sending the previous window. At least one endpoint is a broker.
+func (n *network) flowControlDelay(m *message, window int64) time.Duration {
 	rounds := (m.bytes - 1) / window
 	if rounds <= 0 {
 		return 0
 	}
 	b := m.to
-	if int(b) >= n.plan.brokers {
+	if int(b) >= n.topology.brokerCount {
 		b = m.from
 	}
-	rtt := 2 * n.latency(m)
-	if n.linkFaults > 0 {
-		rtt += 2 * n.links[n.link(m.from, m.to)].delay
+	rtt := 2 * n.drawLatency(m)
+	if n.linkFaultCount > 0 {
+		rtt += 2 * n.links[n.linkIndex(m.from, m.to)].delay
 	}
 	wait := rtt - n.machines.host.Hardware(int(b)).NetworkBurst.TimeFor(unit.Bytes(window))
 	return time.Duration(rounds) * max(0, wait)
 }
 
-// window is the size of the receiver's socket buffer where somebody reads it all
-// the time; a broker that does not, at a connection that it has muted, is
-// handle's to know.
-func (n *network) window(m *message) int64 {
-	if m.kind == msgFetchReply {
-		return replicaWindow
+// receiveWindow returns the socket buffer size that limits a fetch response, whose receiver reads
+// continuously. Other messages are unlimited here. Requests to a broker, which does not read from a
+// muted connection, are limited in receive.
+func (n *network) receiveWindow(m *message) int64 {
+	if m.kind == msgReplicaFetchReply {
+		return replicaSocketBuffer
 	}
-	if m.kind != msgConsumeReply {
+	if m.kind != msgConsumerFetchReply {
 		return math.MaxInt64
 	}
-	if n.library(m.to) == scenario.FranzGo {
-		return brokerWindow
+	if n.clientLibrary(m.to) == scenario.FranzGo {
+		return brokerSocketBuffer
 	}
-	return consumerWindow
+	return consumerSocketBuffer
 }
 
-// A tcpTimer is how a kernel repeats what is not acknowledged: after first, as often
-// again after the same time as repeats says, and then after twice the wait each time.
-type tcpTimer struct {
-	first   time.Duration
-	repeats int
-	phase   time.Duration // of the kernel's clock
-	attempt time.Duration // after which all of it begins anew; 0: never
+// A retransmitTimer models a kernel's TCP retransmission schedule. It fires after initialTimeout,
+// then linearRetries more times at the same interval, and then doubles the interval each time.
+type retransmitTimer struct {
+	initialTimeout time.Duration
+	linearRetries  int
+	clockPhase     time.Duration // offset of the kernel's clock ticks
+	connectTimeout time.Duration // the schedule restarts after this time; 0 means never
 }
 
-// A kernel's timers fire at edges of its clock, which are the further apart the longer the
-// wait is: 4 ms up to 63 of these, and then eight times as many each time. A timer whose
-// time is an edge fires at the next one (kernel/time/timer.c, calc_index, at 250 Hz).
+// Kernel timers are rounded up to the granularity of the timer wheel, which grows with the timeout:
+// 4 ms for timeouts of up to 63 ticks, and eight times coarser at each further level. A timer that
+// falls exactly on a boundary fires at the next one (kernel/time/timer.c, calc_index, at 250 Hz).
 const (
-	kernelTick  = 4 * time.Millisecond
-	kernelSpan  = 63 * kernelTick
-	kernelLevel = 8
+	kernelTick       = 4 * time.Millisecond
+	timerWheelSpan   = 63 * kernelTick
+	timerWheelFactor = 8
 )
 
-// fires is when a kernel's timer fires that is set at a moment.
-func (t *tcpTimer) fires(set sim.Time, wait time.Duration) sim.Time {
-	edge := kernelTick
-	for span := kernelSpan; wait >= span; span *= kernelLevel {
-		edge *= kernelLevel
+// expiryTime returns when a kernel timer that is set at setAt with the given wait actually fires.
+func (t *retransmitTimer) expiryTime(setAt sim.Time, wait time.Duration) sim.Time {
+	granularity := kernelTick
+	for span := timerWheelSpan; wait >= span; span *= timerWheelFactor {
+		granularity *= timerWheelFactor
 	}
-	due := time.Duration(set) + wait + t.phase
-	return sim.Time(due.Truncate(edge) + edge - t.phase)
+	due := time.Duration(setAt) + wait + t.clockPhase
+	return sim.Time(due.Truncate(granularity) + granularity - t.clockPhase)
 }
 
-// afterHeal is when a message that was first sent at sent, and lost for as long
-// as the cut lasted, gets through: at the first retransmission after the heal.
-func (t *tcpTimer) afterHeal(sent, heal sim.Time) sim.Time {
+// firstRetransmitAfter returns when a message first sent at sent gets through a network partition
+// that ends at heal. That is the time of the first retransmission at or after heal.
+func (t *retransmitTimer) firstRetransmitAfter(sent, heal sim.Time) sim.Time {
 	at := sent
-	first := (t.first + kernelTick - 1).Truncate(kernelTick)
+	first := (t.initialTimeout + kernelTick - 1).Truncate(kernelTick)
 	wait := first
 	for n := 0; at < heal; n++ {
-		at = t.fires(at, wait)
-		if n >= t.repeats {
-			wait = min(2*wait, tcpLongest)
+		at = t.expiryTime(at, wait)
+		if n >= t.linearRetries {
+			wait = min(2*wait, tcpMaxRTO)
 		}
-		if t.attempt > 0 && at >= sent.Add(t.attempt) {
-			sent = sent.Add(t.attempt)
+		if t.connectTimeout > 0 && at >= sent.Add(t.connectTimeout) {
+			sent = sent.Add(t.connectTimeout)
 			at, wait, n = sent, first, -1
 		}
 	}
 	return at
 }
 
-// dataTimer is how a node's kernel repeats data that takes rtt to be acknowledged.
-func (n *network) dataTimer(node nodeID, rtt time.Duration) tcpTimer {
-	return tcpTimer{first: tcpRetransmit + rtt, repeats: tcpRepeats, phase: n.kernelPhase(node)}
+// dataRetransmitTimer returns a node's retransmission schedule for data whose smoothed round-trip
+// time is rtt.
+func (n *network) dataRetransmitTimer(node nodeID, rtt time.Duration) retransmitTimer {
+	return retransmitTimer{initialTimeout: tcpMinRTO + rtt, linearRetries: tcpLinearRetries, clockPhase: n.kernelClockPhase(node)}
 }
 
-// synTimer is how it repeats its SYN, for a process that gives up each attempt to connect
-// after the same time.
-func (n *network) synTimer(node nodeID, attempt time.Duration) tcpTimer {
-	return tcpTimer{first: tcpSYNRetransmit, repeats: tcpSYNRepeats, phase: n.kernelPhase(node), attempt: attempt}
+// synRetransmitTimer returns a node's SYN retransmission schedule, for a process that abandons each
+// connection attempt after connectTimeout.
+func (n *network) synRetransmitTimer(node nodeID, connectTimeout time.Duration) retransmitTimer {
+	return retransmitTimer{initialTimeout: tcpSYNTimeout, linearRetries: tcpSYNLinearRetries, clockPhase: n.kernelClockPhase(node), connectTimeout: connectTimeout}
 }
 
-// reconnects is when a server's process reaches a node that it has tried to connect to since
-// from, through a cut that heals at heal: each attempt lasts twice as long as the one
-// before (socket.connection.setup.timeout.ms and …max.ms, ±20 %; ClusterConnectionStates).
-// One that tries only in the first half of each turn notices at the end of such a half that
-// an attempt is over, and begins the next with the next turn; turn is 0 for who always tries.
-func (n *network) reconnects(stream int32, node nodeID, from, heal sim.Time, turn time.Duration) sim.Time {
-	timer := n.synTimer(node, 0)
+// reconnectTime returns when a server that has been trying to connect since from gets through a
+// network partition that ends at heal. Each attempt lasts twice as long as the previous one
+// (socket.connection.setup.timeout.ms and its maximum, ±20 %; ClusterConnectionStates).
+//
+// If cycle is positive, the server is active only during the first half of each cycle. It notices a
+// timeout at the end of an active half and starts the next attempt with the next cycle. A cycle of
+// 0 means that it tries continuously.
+func (n *network) reconnectTime(stream int32, node nodeID, from, heal sim.Time, cycle time.Duration) sim.Time {
+	timer := n.synRetransmitTimer(node, 0)
 	for attempt := int32(0); ; attempt++ {
-		over := producer.BackOff(&n.netStreams[stream], scenario.Java, connectSetup, connectSetupMax, attempt)
-		if turn > 0 {
-			over = (over + turn/2 + turn - 1).Truncate(turn) - turn/2
+		timeout := producer.BackOff(&n.netStreams[stream], scenario.Java, connectionSetupTimeout, maxConnectionSetupTimeout, attempt)
+		if cycle > 0 {
+			timeout = (timeout + cycle/2 + cycle - 1).Truncate(cycle) - cycle/2
 		}
-		if at := timer.afterHeal(from, heal); at < from.Add(over) {
+		if at := timer.firstRetransmitAfter(from, heal); at < from.Add(timeout) {
 			return at
 		}
-		from = from.Add(over + turn/2)
+		from = from.Add(timeout + cycle/2)
 	}
 }
 
-// kernelPhase is where the edges of a kernel's clock lie.
-func (n *network) kernelPhase(node nodeID) time.Duration {
-	clock := rng.New(n.seed, nameOf("kernel", n.class(node)+1), "clock")
-	return clock.UniformDuration(0, kernelTick*kernelLevel*kernelLevel*kernelLevel)
+// kernelClockPhase returns the random offset of the clock ticks of a node's kernel.
+func (n *network) kernelClockPhase(node nodeID) time.Duration {
+	clock := rng.New(n.seed, entityName("kernel", n.rttIndex(node)+1), "clock")
+	return clock.UniformDuration(0, kernelTick*timerWheelFactor*timerWheelFactor*timerWheelFactor)
 }
 
-// lostOnTheWay says whether a message never left its sender: the process died
-// before it was handed to the kernel, or the machine before the NIC sent it.
-func (n *network) lostOnTheWay(m *message) bool {
+// isLostInSenderCrash reports whether a message never left its sender, because the process died
+// before handing it to the kernel or the machine died before the NIC sent it.
+func (n *network) isLostInSenderCrash(m *message) bool {
 	p := &n.processes[m.from]
-	if m.fromInc > p.diedInc {
+	if m.fromIncarnation > p.lastDeadIncarnation {
 		return false
 	}
-	if m.fromInc < p.diedInc {
-		return true // an older life: its machine has been gone for long
+	if m.fromIncarnation < p.lastDeadIncarnation {
+		return true // sent by an earlier incarnation, which is long gone
 	}
-	if p.diedMachine {
-		return m.leftAt >= p.diedAt
+	if p.diedWithMachine {
+		return m.leftMachineAt >= p.diedAt
 	}
 	return m.sentAt >= p.diedAt
 }
 
-// held says whether a message was to leave a process that froze first; it then
-// leaves when the process goes on.
-func (n *network) held(m *message) bool {
+// isHeldByPausedSender reports whether the sender was paused before the message left its process.
+// Such a message is sent when the process resumes.
+func (n *network) isHeldByPausedSender(m *message) bool {
 	p := &n.processes[m.from]
-	return p.paused && m.sentAt > p.pausedAt && m.fromInc == p.inc
+	return p.paused && m.sentAt > p.pausedAt && m.fromIncarnation == p.incarnation
 }
 
-// outOfBand says whether a message competes with clients and replication for neither NIC nor
-// CPU: those between a broker and the controllers are few and small, and have threads of
-// their own at both ends.
-func (m *message) outOfBand() bool { return m.kind == msgControl || m.kind == msgControlReply }
+// isControlPlane reports whether a message travels between a broker and a controller. Such messages
+// are few and small and have dedicated threads at both ends, so they do not compete with client and
+// replication traffic for the NIC or the CPU.
+func (m *message) isControlPlane() bool { return m.kind == msgControl || m.kind == msgControlReply }
 
-// onArrive takes a message from the wire at its receiver's kernel.
+// onArrive handles a message that reaches the kernel of its receiver.
 func (n *network) onArrive(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	if n.lostOnTheWay(m) {
-		n.handler.dropped(now, id)
+	if n.isLostInSenderCrash(m) {
+		n.handler.dropMessage(now, id)
 		return
 	}
-	if n.held(m) {
+	if n.isHeldByPausedSender(m) {
 		p := &n.processes[m.from]
-		p.deferred = append(p.deferred, sim.Event{Kind: evArrive, Entity: m.to, Arg: int64(id)})
+		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evArrive, Entity: m.to, Arg: int64(id)})
 		return
 	}
-	if n.linkFaults > 0 && n.links[n.link(m.from, m.to)].cuts > 0 && m.leftAt < now {
-		// Cut while it was under way.
-		m.stuck = true
-		n.stuck = append(n.stuck, id)
+	if n.linkFaultCount > 0 && n.links[n.linkIndex(m.from, m.to)].blockCount > 0 && m.leftMachineAt < now {
+		// The link was partitioned while the message was in transit.
+		m.blocked = true
+		n.blockedMessages = append(n.blockedMessages, id)
 		return
 	}
 	to := &n.processes[m.to]
-	if !to.up || m.toInc != to.inc || n.closed(m) {
+	if !to.up || m.toIncarnation != to.incarnation || n.isPortClosed(m) {
 		if to.hostUp {
-			n.refuse(now, id)
+			n.sendReset(now, id)
 		} else {
-			n.handler.dropped(now, id)
+			n.handler.dropMessage(now, id)
 		}
 		return
 	}
-	if n.unheard(m) {
-		n.handler.dropped(now, id)
+	if n.isResponseOnClosedConnection(m) {
+		n.handler.dropMessage(now, id)
 		return
 	}
-	if int(m.to) < n.plan.brokers && !m.outOfBand() {
+	if int(m.to) < n.topology.brokerCount && !m.isControlPlane() {
 		b := int(m.to)
 		in := n.machines.NetworkIn(b, now, m.bytes)
 		n.brokers[b].bytesIn += m.bytes
 		if m.conn >= 0 {
-			// Small messages pass large ones of other connections, and none of their own.
+			// A small message can overtake large ones on other connections, but not on its own
+			// connection.
 			c := &n.connections.all[m.conn]
-			in = max(in, c.received)
-			c.received = in
+			in = max(in, c.lastReceivedAt)
+			c.lastReceivedAt = in
 		}
 		if in > now {
 			n.engine.Schedule(in, evReceive, m.to, int64(id))
@@ -381,125 +386,125 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 	}
 	switch {
 	case to.paused:
-		to.deferred = append(to.deferred, sim.Event{Kind: evProcess, Entity: m.to, Arg: int64(id)})
-	case n.client(m.to):
-		n.takeAnswer(now, id)
+		to.deferredEvents = append(to.deferredEvents, sim.Event{Kind: evProcess, Entity: m.to, Arg: int64(id)})
+	case n.isClient(m.to):
+		n.clientReceive(now, id)
 	default:
-		n.handler.process(now, id)
+		n.handler.handleMessage(now, id)
 	}
 }
 
-// takeAnswer is a client's work on an answer that it gets.
-func (n *network) takeAnswer(now sim.Time, id msgID) {
+// clientReceive charges a client the CPU time for a response and then passes the response to its
+// handler.
+func (n *network) clientReceive(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	if n.waits(now, int(m.from), id, evTake, m.to) {
+	if n.enqueueIfCPUBusy(now, int(m.from), id, evClientReceive, m.to) {
 		return
 	}
-	m.turn = false
-	done := n.machines.Client(int(m.from), m.to, now, n.clientCost(m.from, m.to))
+	m.grantedCPU = false
+	done := n.machines.RunClientWork(int(m.from), m.to, now, n.clientCPUTime(m.from, m.to))
 	if m.conn >= 0 {
-		last := n.connections.arrival(m, true)
+		last := n.connections.lastArrival(m, true)
 		*last = max(*last, done)
 	}
 	if done > now {
 		n.engine.Schedule(done, evProcess, m.to, int64(id))
 		return
 	}
-	n.handler.process(now, id)
+	n.handler.handleMessage(now, id)
 }
 
-// closed says whether a message is a request to a broker that has not opened its
-// port yet: it does so when it is about to be unfenced (BrokerServer.startup,
-// SocketServer.enableRequestProcessing). Until then it may take itself for the
-// leader that it was in its last life, and must not act as one.
-func (n *network) closed(m *message) bool {
-	if int(m.to) >= n.plan.brokers || n.serving(m.to) {
+// isPortClosed reports whether a message is a request to a broker that has not opened its port yet.
+// A broker opens its port when it is about to be unfenced (BrokerServer.startup,
+// SocketServer.enableRequestProcessing). Until then it may still consider itself the leader from
+// its previous incarnation, and must not act as one.
+func (n *network) isPortClosed(m *message) bool {
+	if int(m.to) >= n.topology.brokerCount || n.isServing(m.to) {
 		return false
 	}
 	switch m.kind { //nolint:exhaustive // the others are answers, or for the controller that is in the same process
-	case msgProduce, msgFetch, msgConsume, msgMetadata, msgConnect, msgGroup, msgCommit, msgOffsets, msgValidate:
+	case msgProduce, msgReplicaFetch, msgConsumerFetch, msgMetadata, msgConnect, msgGroup, msgCommit, msgOffsets, msgValidateOffset:
 		return true
 	default:
 		return false
 	}
 }
 
-// refuse answers a message to a process that is not there on a host that is: a
-// reset reaches the sender half a round trip later.
-func (n *network) refuse(now sim.Time, id msgID) {
+// sendReset responds with a TCP reset to a message whose host is up but whose process is not
+// listening. The reset reaches the sender half a round trip later.
+func (n *network) sendReset(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	arrive := now.Add(n.delayBetween(m.to, m.from, m.stream))
-	if m.conn >= 0 && n.client(m.from) {
-		// Behind the last answer of the dead process that is on the way to the client.
-		arrive = max(arrive, n.lastAnswer(m.conn))
+	arrive := now.Add(n.drawOneWayDelay(m.to, m.from, m.stream))
+	if m.conn >= 0 && n.isClient(m.from) {
+		// The reset arrives after the dead process's last response that is still in transit.
+		arrive = max(arrive, n.lastResponseArrival(m.conn))
 	}
-	n.engine.Schedule(arrive, evReset, m.from, int64(id))
+	n.engine.Schedule(arrive, evConnectionReset, m.from, int64(id))
 }
 
-// A process is a server or a client as the network sees it.
+// A process is the liveness state of a server or client process.
 type process struct {
-	up          bool
-	hostUp      bool
-	paused      bool
-	votes       bool // its controller, if it has one, has started and takes part in elections
-	diedMachine bool
-	inc         incarnation // incarnation; grows with each start
-	diedInc     incarnation // the incarnation that died last; -1: none
-	diedAt      sim.Time
-	pausedAt    sim.Time
-	deferred    []sim.Event // what happened to it while it was frozen
+	up                  bool
+	hostUp              bool
+	paused              bool
+	voting              bool // the node's controller, if any, has started and takes part in elections
+	diedWithMachine     bool
+	incarnation         incarnation // incremented at every start
+	lastDeadIncarnation incarnation // -1 if the process has never died
+	diedAt              sim.Time
+	pausedAt            sim.Time
+	deferredEvents      []sim.Event // events that occurred while the process was paused
 }
 
-func (n *network) incarnation(node nodeID) incarnation { return n.processes[node].inc }
+func (n *network) incarnationOf(node nodeID) incarnation { return n.processes[node].incarnation }
 
-// die ends a process; with machine, its host vanishes too.
-func (n *network) die(now sim.Time, node nodeID, machine bool) {
+// killProcess terminates a node's process. If machineLost is set, its host goes down too.
+func (n *network) killProcess(now sim.Time, node nodeID, machineLost bool) {
 	p := &n.processes[node]
 	if p.paused {
-		n.frozen--
+		n.pausedCount--
 	}
-	p.up, p.paused, p.votes = false, false, false
-	p.diedInc, p.diedAt, p.diedMachine = p.inc, now, machine
-	if machine {
+	p.up, p.paused, p.voting = false, false, false
+	p.lastDeadIncarnation, p.diedAt, p.diedWithMachine = p.incarnation, now, machineLost
+	if machineLost {
 		p.hostUp = false
 	}
-	for _, e := range p.deferred {
+	for _, e := range p.deferredEvents {
 		switch e.Kind {
-		case evArrive, evProcess, evReceive, evRead, evWork, evRespond, evLeave, evTake:
-			n.handler.dropped(now, msgID(e.Arg))
-		case evReset:
-			n.handler.freeAny(msgID(e.Arg))
+		case evArrive, evProcess, evReceive, evRead, evIOThread, evRespond, evClientSend, evClientReceive:
+			n.handler.dropMessage(now, msgID(e.Arg))
+		case evConnectionReset:
+			n.handler.releaseMessage(msgID(e.Arg))
 		}
 	}
-	p.deferred = p.deferred[:0]
+	p.deferredEvents = p.deferredEvents[:0]
 }
 
-// start begins a new incarnation.
-func (n *network) start(node nodeID) {
+// startProcess starts a new incarnation of a node's process.
+func (n *network) startProcess(node nodeID) {
 	p := &n.processes[node]
-	p.inc++
+	p.incarnation++
 	p.up, p.hostUp, p.paused = true, true, false
 }
 
-// freeze stops a process without closing its sockets.
-func (n *network) freeze(now sim.Time, node nodeID) {
+// pauseProcess suspends a process without closing its sockets, like SIGSTOP.
+func (n *network) pauseProcess(now sim.Time, node nodeID) {
 	p := &n.processes[node]
 	if !p.paused {
-		n.frozen++
+		n.pausedCount++
 	}
 	p.paused, p.pausedAt = true, now
 }
 
-// thaw lets a process go on: everything that happened to it meanwhile happens
-// now, in order.
-func (n *network) thaw(now sim.Time, node nodeID) {
+// resumeProcess resumes a paused process and reschedules its deferred events, in order, at now.
+func (n *network) resumeProcess(now sim.Time, node nodeID) {
 	p := &n.processes[node]
 	if p.paused {
-		n.frozen--
+		n.pausedCount--
 	}
 	p.paused = false
-	for _, e := range p.deferred {
+	for _, e := range p.deferredEvents {
 		n.engine.Schedule(now, e.Kind, e.Entity, e.Arg)
 	}
-	p.deferred = p.deferred[:0]
+	p.deferredEvents = p.deferredEvents[:0]
 }

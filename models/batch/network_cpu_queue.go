@@ -9,109 +9,110 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// newestFirst is how often the message that came last goes on, of those that wait in the
-// same process, and not any of them: Linux lets a thread that wakes take the place of one
-// that runs. Of the threads of brokers of 4.3.1 on two busy processors two in three were
-// interrupted, each 60 µs after it had begun. Between 0.95 and 1 healthy runs at up to
-// 10,000 records/s are told equally well, at 0.9 their tails are too short.
-const newestFirst = 0.98
+// newestFirstProbability is the probability that a process runs its most recently queued message
+// next instead of a random one. It models Linux letting a waking thread preempt a running one. On
+// Kafka 4.3.1 brokers that shared two busy cores, two in three threads were preempted, 60 µs after
+// they started. Values from 0.95 to 1 fit healthy runs at up to 10,000 records/s equally well; at
+// 0.9 the latency tails are too short.
+const newestFirstProbability = 0.98
 
-// A turn is a message that waits for a processor, and what happens to it then.
-type turn struct {
+// A cpuWaiter is a message waiting for a CPU core, and the event to dispatch when it gets one.
+type cpuWaiter struct {
 	message msgID
 	kind    sim.Kind
 }
 
-// A runqueue is what waits for processors on which several processes run.
-type runqueue struct {
-	shares  host.Shares
-	waiting [][]turn // by node, in the order in which they came
-	nodes   []int32  // that have some
-	due     sim.Time // when the next one goes on; Never: nobody waits
-	draws   rng.Stream
+// A runQueue holds the work waiting for CPU cores that several processes share.
+type runQueue struct {
+	shares         host.FairScheduler
+	waiting        [][]cpuWaiter // per node, in arrival order
+	waitingNodes   []int32       // nodes that have queued work
+	nextDispatchAt sim.Time      // Never if the queue is empty
+	random         rng.Stream
 }
 
-func newRunqueue(nodes int, draws rng.Stream) runqueue {
-	return runqueue{shares: host.NewShares(nodes), waiting: make([][]turn, nodes), due: sim.Never, draws: draws}
+func newRunQueue(nodes int, random rng.Stream) runQueue {
+	return runQueue{shares: host.NewFairScheduler(nodes), waiting: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
 }
 
-// ran notes processor time that the process of node was given beside broker b, or in it.
-func (m *machines) ran(b int, node nodeID, work time.Duration) {
-	if q := &m.runqueues[m.host.Processors(b)]; q.waiting != nil {
-		q.shares.Ran(int32(node), work)
+// chargeCPUShare adds work to the CPU time that a node has used on the cores of broker b, if those
+// cores are shared.
+func (m *machines) chargeCPUShare(b int, node nodeID, work time.Duration) {
+	if q := &m.runQueues[m.host.CPUGroupID(b)]; q.waiting != nil {
+		q.shares.RecordRun(int32(node), work)
 	}
 }
 
-// waits says whether a message has to wait for a processor of broker b. If so, an event
-// of kind happens to it in the process of node when it has one. On processors of its own
-// a broker serves in order, and nobody has to choose.
-func (n *network) waits(now sim.Time, b int, id msgID, kind sim.Kind, node nodeID) bool {
-	q := &n.machines.runqueues[n.machines.host.Processors(b)]
-	if q.waiting == nil || n.messages[id].turn || (n.client(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
+// enqueueIfCPUBusy queues a message if the shared cores of broker b are busy, and reports whether
+// it did. When a core becomes free, an event of the given kind is dispatched for the message in
+// node's process. Dedicated cores serve work in FIFO order and need no queue.
+func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind, node nodeID) bool {
+	q := &n.machines.runQueues[n.machines.host.CPUGroupID(b)]
+	if q.waiting == nil || n.messages[id].grantedCPU || (n.isClient(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
 		return false
 	}
-	free := n.machines.host.Free(now, b)
-	if free == now && len(q.nodes) == 0 {
+	freeAt := n.machines.host.CPUAvailableAt(now, b)
+	if freeAt == now && len(q.waitingNodes) == 0 {
 		return false
 	}
 	if len(q.waiting[node]) == 0 {
-		q.nodes = append(q.nodes, int32(node))
+		q.waitingNodes = append(q.waitingNodes, int32(node))
 	}
-	q.waiting[node] = append(q.waiting[node], turn{id, kind})
-	if free < q.due {
-		q.due = free
-		n.engine.Schedule(free, evTurn, sim.Entity(b), 0)
+	q.waiting[node] = append(q.waiting[node], cpuWaiter{id, kind})
+	if freeAt < q.nextDispatchAt {
+		q.nextDispatchAt = freeAt
+		n.engine.Schedule(freeAt, evCPUAvailable, sim.Entity(b), 0)
 	}
 	return true
 }
 
-// onTurn gives the processors of broker b that are free to those that wait for one.
-func (n *network) onTurn(now sim.Time, b nodeID) {
-	q := &n.machines.runqueues[n.machines.host.Processors(int(b))]
-	if q.due != now {
+// onCPUAvailable hands the free cores of broker b to queued work.
+func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
+	q := &n.machines.runQueues[n.machines.host.CPUGroupID(int(b))]
+	if q.nextDispatchAt != now {
 		return
 	}
-	free := n.machines.host.Free(now, int(b))
-	for len(q.nodes) > 0 && free == now {
-		node, t := n.nextTurn(q)
-		n.messages[t.message].turn = !n.processes[node].paused
+	freeAt := n.machines.host.CPUAvailableAt(now, int(b))
+	for len(q.waitingNodes) > 0 && freeAt == now {
+		node, t := n.popCPUWaiter(q)
+		n.messages[t.message].grantedCPU = !n.processes[node].paused
 		n.handler.dispatch(sim.Event{At: now, Kind: t.kind, Entity: node, Arg: int64(t.message)})
-		free = n.machines.host.Free(now, int(b))
+		freeAt = n.machines.host.CPUAvailableAt(now, int(b))
 	}
-	q.due = sim.Never
-	if len(q.nodes) > 0 {
-		q.due = free
-		n.engine.Schedule(free, evTurn, b, 0)
+	q.nextDispatchAt = sim.Never
+	if len(q.waitingNodes) > 0 {
+		q.nextDispatchAt = freeAt
+		n.engine.Schedule(freeAt, evCPUAvailable, b, 0)
 	}
 }
 
-// nextTurn takes the message out of the queue that goes on. It never passes an older one
-// of its kind between the same two.
-func (n *network) nextTurn(q *runqueue) (node nodeID, next turn) {
-	place := q.shares.Next(q.nodes)
-	node = nodeID(q.nodes[place])
+// popCPUWaiter removes and returns the message that runs next. A message never overtakes an older
+// one with the same kind, sender and receiver.
+func (n *network) popCPUWaiter(q *runQueue) (node nodeID, next cpuWaiter) {
+	index := q.shares.PickNext(q.waitingNodes)
+	node = nodeID(q.waitingNodes[index])
 	waiting := q.waiting[node]
 	i := len(waiting) - 1
-	computes := n.messages[waiting[i].message].kind == msgStep // until now, and has not just woken
-	if i > 0 && (computes || !q.draws.Bernoulli(newestFirst)) {
-		i = q.draws.IntN(len(waiting))
+	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange // this thread has been running, so it gets no wake-up preference
+	if i > 0 && (isCPUBound || !q.random.Bernoulli(newestFirstProbability)) {
+		i = q.random.IntN(len(waiting))
 	}
 	chosen := &n.messages[waiting[i].message]
-	i = slices.IndexFunc(waiting, func(t turn) bool {
+	i = slices.IndexFunc(waiting, func(t cpuWaiter) bool {
 		m := &n.messages[t.message]
 		return m.kind == chosen.kind && m.from == chosen.from && m.to == chosen.to
 	})
 	next = waiting[i]
 	q.waiting[node] = slices.Delete(waiting, i, i+1)
 	if len(waiting) == 1 {
-		q.nodes = slices.Delete(q.nodes, place, place+1)
+		q.waitingNodes = slices.Delete(q.waitingNodes, index, index+1)
 	}
 	return node, next
 }
 
-// answerWaits says whether a client has to wait for a processor to take an answer of
-// broker b.
-func (n *network) answerWaits(b, client nodeID) bool {
-	q := &n.machines.runqueues[n.machines.host.Processors(int(b))]
-	return q.waiting != nil && slices.ContainsFunc(q.waiting[client], func(t turn) bool { return n.messages[t.message].from == b })
+// hasResponseWaitingForCPU reports whether a response from broker b is queued for a CPU core in the
+// client's process.
+func (n *network) hasResponseWaitingForCPU(b, client nodeID) bool {
+	q := &n.machines.runQueues[n.machines.host.CPUGroupID(int(b))]
+	return q.waiting != nil && slices.ContainsFunc(q.waiting[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
 }

@@ -11,210 +11,216 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// How a request's processor time is divided. Nobody publishes the division; these
-// are judgements. Of the fixed part of a request a quarter is its network thread
-// reading it, half an I/O thread doing it, and a quarter the network thread
-// sending its response. Of the part for each byte a quarter is spent by those
-// threads: two copies and a checksum at some GB/s each come to 1 to 1.5 ms a MB,
-// where brokers are measured to spend 4 to 9 in all. For what is received a network
-// thread and an I/O thread share it, for what is sent it is the network thread's.
-// The rest is spent beside them while the request goes on: the kernel's protocol
-// work, write-back, and the collector of garbage where the profile does not have its
-// pauses.
+// These divisors split a request's CPU time among threads. No published figures exist, so they are
+// estimates.
+//
+// Of the fixed cost per request, the network thread spends a quarter reading the request, an I/O
+// thread spends half handling it, and the network thread spends a quarter sending the response.
+//
+// Of the cost per byte, those threads spend a quarter: two copies and a checksum at a few GB/s each
+// take 1 to 1.5 ms per MB, whereas brokers are measured at 4 to 9 ms in total. The network and I/O
+// threads split that cost for received bytes, and the network thread bears it for sent bytes. The
+// rest runs in the background and does not delay the request: the kernel's protocol processing,
+// write-back, and garbage collection if the profile does not model GC pauses.
 const (
-	readShare    = 4 // of the fixed part: reading
-	respondShare = 4 // of the fixed part: responding
+	readCostDivisor    = 4 // reading takes 1/4 of the fixed cost
+	respondCostDivisor = 4 // responding takes 1/4 of the fixed cost
 )
 
-// smallMessage is what is handled in one go by the request's own threads: one
-// network packet.
-const smallMessage = 1448
+// smallMessageBytes is the payload of one network packet. Messages up to this size cause no
+// background CPU work.
+const smallMessageBytes = 1448
 
-// machines are the hosts of the brokers, in the terms of the data plane.
+// machines models the CPU, network and disk of the brokers' hosts as requests use them.
 type machines struct {
-	host      host.Machines
-	heaps     []heap
-	rereads   []rereads    // by broker
-	runqueues []runqueue   // by host.Processors
-	apply     []rng.Stream // metadata apply times, by broker
-	fsync     []rng.Stream
-	life      []rng.Stream // starts and stops of processes, by broker
+	host             host.Machines
+	heaps            []jvmHeap
+	diskReads        []diskReadHistory // indexed by broker
+	runQueues        []runQueue        // indexed by host.Machines.CPUGroupID
+	applyStreams     []rng.Stream      // per broker: random stream for metadata apply times
+	fsyncStreams     []rng.Stream
+	lifecycleStreams []rng.Stream // per broker: random stream for startup and shutdown times
 }
 
-// NetworkIn takes bytes off a broker's NIC and returns when all are there.
+// NetworkIn receives bytes on the NIC of broker b and returns when the last byte has arrived.
 func (m *machines) NetworkIn(b int, now sim.Time, bytes int64) sim.Time {
 	return m.host.Receive(now, b, unit.Bytes(bytes))
 }
 
-// NetworkOut puts bytes on a broker's NIC and returns when the last has left.
+// NetworkOut sends bytes on the NIC of broker b and returns when the last byte has left.
 func (m *machines) NetworkOut(b int, at sim.Time, bytes int64) sim.Time {
 	return m.host.Send(at, b, unit.Bytes(bytes))
 }
 
-// cost divides the processor time of a message of bytes at broker b: its fixed
-// part, its bytes' part on the request's own threads, and that beside them.
-func (m *machines) cost(b int, bytes int64) (fixed, own, beside time.Duration) {
+// splitCPUCost splits the CPU time of a message on broker b into the fixed cost, the per-byte cost
+// on the request's own threads, and the per-byte cost in the background.
+func (m *machines) splitCPUCost(b int, bytes int64) (fixed, inline, background time.Duration) {
 	fixed = m.host.RequestCost(b, 0)
-	own = m.host.RequestCost(b, unit.Bytes(bytes)) - fixed
-	if bytes > smallMessage {
-		beside = own - own/host.ThreadShare
-		own -= beside
+	inline = m.host.RequestCost(b, unit.Bytes(bytes)) - fixed
+	if bytes > smallMessageBytes {
+		background = inline - inline/host.ThreadTimeDivisor
+		inline -= background
 	}
-	return fixed, own, beside
+	return fixed, inline, background
 }
 
-// Read is a network thread reading a request that has arrived at a broker; it
-// returns when that is done. If the thread was idle it begins only after its
-// wake-up.
-func (m *machines) Read(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, own, beside := m.cost(b, bytes)
-	work := fixed/readShare + own/2
+// ReadRequest runs a network thread's work of reading a request and returns its completion time. If
+// the thread was idle, its wake-up delay is added.
+func (m *machines) ReadRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+	fixed, inline, background := m.splitCPUCost(b, bytes)
+	work := fixed/readCostDivisor + inline/2
 	start, end := m.host.ServeNetwork(at, b, work)
-	if beside > 0 {
-		m.host.ServeBackground(at, b, beside)
+	if background > 0 {
+		m.host.ServeBackground(at, b, background)
 	}
-	m.did(b, end, work+beside)
-	return awake(at, start, end, wake)
+	m.chargeCPU(b, end, work+background)
+	return addWakeUpDelay(at, start, end, wake)
 }
 
-// Work is an I/O thread doing a request that has been read; it returns when that is
-// done.
-func (m *machines) Work(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, own, _ := m.cost(b, bytes)
-	work := fixed - fixed/readShare - fixed/respondShare + own - own/2
+// HandleRequest runs an I/O thread's work on a request and returns its completion time.
+func (m *machines) HandleRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+	fixed, inline, _ := m.splitCPUCost(b, bytes)
+	work := fixed - fixed/readCostDivisor - fixed/respondCostDivisor + inline - inline/2
 	start, end := m.host.ServeIO(at, b, work)
-	m.did(b, end, work)
-	return awake(at, start, end, wake)
+	m.chargeCPU(b, end, work)
+	return addWakeUpDelay(at, start, end, wake)
 }
 
-// Take is a thread of its own, such as a replica fetcher, taking a response that
-// has arrived at a broker; it returns when that is done.
-func (m *machines) Take(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, own, beside := m.cost(b, bytes)
-	start, end := m.host.ServeBackground(at, b, fixed+own)
-	if beside > 0 {
-		m.host.ServeBackground(at, b, beside)
+// HandleResponse runs the work of a dedicated broker thread, such as a replica fetcher, on a
+// received response and returns its completion time.
+func (m *machines) HandleResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+	fixed, inline, background := m.splitCPUCost(b, bytes)
+	start, end := m.host.ServeBackground(at, b, fixed+inline)
+	if background > 0 {
+		m.host.ServeBackground(at, b, background)
 	}
-	m.did(b, end, fixed+own+beside)
-	return awake(at, start, end, wake)
+	m.chargeCPU(b, end, fixed+inline+background)
+	return addWakeUpDelay(at, start, end, wake)
 }
 
-// Respond is a network thread sending a response; it returns when that has left
-// the process.
-func (m *machines) Respond(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
-	fixed, own, beside := m.cost(b, bytes)
-	start, end := m.host.ServeNetwork(at, b, fixed/respondShare+own)
-	if beside > 0 {
-		m.host.ServeBackground(start, b, beside)
+// SendResponse runs a network thread's work of sending a response and returns when the response
+// leaves the process.
+func (m *machines) SendResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+	fixed, inline, background := m.splitCPUCost(b, bytes)
+	start, end := m.host.ServeNetwork(at, b, fixed/respondCostDivisor+inline)
+	if background > 0 {
+		m.host.ServeBackground(start, b, background)
 	}
-	m.did(b, end, fixed/respondShare+own+beside)
-	return awake(at, start, end, wake)
+	m.chargeCPU(b, end, fixed/respondCostDivisor+inline+background)
+	return addWakeUpDelay(at, start, end, wake)
 }
 
-// repeat lets broker b answer as many more requests like one that it has answered, beside all others.
-func (n *network) repeat(now sim.Time, b int, more, in, out float64) {
+// addRepeatedRequestLoad charges broker b the CPU time and network traffic of count additional
+// requests, as background work. in and out are the bytes of one request and its response.
+func (n *network) addRepeatedRequestLoad(now sim.Time, b int, count, in, out float64) {
 	m, broker := &n.machines, &n.brokers[b]
-	work := time.Duration(more * float64(m.host.RequestCost(b, unit.Bytes(in+out))))
+	work := time.Duration(count * float64(m.host.RequestCost(b, unit.Bytes(in+out))))
 	_, end := m.host.ServeBackground(now, b, work)
-	m.did(b, end, work)
-	received, sent := int64(more*in), int64(more*out)
+	m.chargeCPU(b, end, work)
+	received, sent := int64(count*in), int64(count*out)
 	m.NetworkIn(b, now, received)
 	m.NetworkOut(b, now, sent)
 	broker.bytesIn, broker.bytesOut = broker.bytesIn+received, broker.bytesOut+sent
 }
 
-// did notes what broker b was given to do until end.
-func (m *machines) did(b int, end sim.Time, work time.Duration) {
-	m.ran(b, nodeID(b), work)
-	m.charge(b, end, work)
+// chargeCPU accounts for work by broker b that finishes at end, both in its share of the cores and
+// toward garbage collection.
+func (m *machines) chargeCPU(b int, end sim.Time, work time.Duration) {
+	m.chargeCPUShare(b, nodeID(b), work)
+	m.chargeGC(b, end, work)
 }
 
-// awake is when work that could begin at at, and did from start to end, is done:
-// a thread that found it in its queue went straight on, one that waited for it
-// had to be woken first.
-func awake(at, start, end sim.Time, wake time.Duration) sim.Time {
+// addWakeUpDelay returns the completion time of work that was submitted at at and ran from start to
+// end. A thread that was idle has to wake up first, whereas a busy thread takes the work from its
+// queue without delay.
+func addWakeUpDelay(at, start, end sim.Time, wake time.Duration) sim.Time {
 	if start == at {
 		return end.Add(wake)
 	}
 	return end
 }
 
-// Append adds bytes to a broker's page cache and returns when it has taken them.
+// Append writes bytes to the page cache of broker b and returns when the write completes.
 func (m *machines) Append(b int, at sim.Time, bytes int64) sim.Time {
 	return m.host.Append(at, b, unit.Bytes(bytes))
 }
 
-// Cached reports whether a broker has in memory what it had appended up to a position.
-func (m *machines) Cached(b int, position int64) bool {
-	pushed := m.rereads[b].since(position)
-	return m.host.Cached(b, unit.Bytes(position)) && (pushed == 0 || int64(m.host.Appended(b))-position+pushed <= m.Memory(b))
+// IsCached reports whether the data that broker b appended at a byte position is still in its page
+// cache.
+func (m *machines) IsCached(b int, position int64) bool {
+	evictedBytes := m.diskReads[b].bytesReadSince(position)
+	return m.host.IsCached(b, unit.Bytes(position)) && (evictedBytes == 0 || int64(m.host.BytesAppended(b))-position+evictedBytes <= m.PageCacheSize(b))
 }
 
-// Memory is how many bytes of its logs a broker has in memory.
-func (m *machines) Memory(b int) int64 { return int64(m.host.Hardware(b).PageCache) }
+// PageCacheSize returns the size of the page cache of broker b in bytes.
+func (m *machines) PageCacheSize(b int) int64 { return int64(m.host.Hardware(b).PageCache) }
 
-// Load reads bytes of a log that have left the memory, and returns when they are back.
-func (m *machines) Load(b int, at sim.Time, bytes int64) sim.Time {
-	m.rereads[b].add(int64(m.host.Appended(b)), bytes)
+// ReadFromDisk reads log data that is no longer in the page cache and returns when the read
+// completes.
+func (m *machines) ReadFromDisk(b int, at sim.Time, bytes int64) sim.Time {
+	m.diskReads[b].add(int64(m.host.BytesAppended(b)), bytes)
 	return m.host.Read(at, b, unit.Bytes(bytes))
 }
 
-// Fsync forces a log to the disk.
+// Fsync syncs the given bytes of one log to disk and returns when the sync completes.
 func (m *machines) Fsync(b int, at sim.Time, bytes int64) sim.Time {
-	return m.host.Fsync(at, b, unit.Bytes(bytes), m.fsync[b].Norm())
+	return m.host.Fsync(at, b, unit.Bytes(bytes), m.fsyncStreams[b].Norm())
 }
 
-// Sync forces everything of a broker to its disk.
-func (m *machines) Sync(b int, at sim.Time) sim.Time {
-	return m.host.Sync(at, b, m.fsync[b].Norm())
+// SyncAll syncs all logs of broker b to disk and returns when the sync completes.
+func (m *machines) SyncAll(b int, at sim.Time) sim.Time {
+	return m.host.SyncAll(at, b, m.fsyncStreams[b].Norm())
 }
 
-// The processor time of a client for a request is divided into half for sending it and
-// half for taking its answer, and each of them into what the request waits for and what is
-// done beside it: the client's runtime, its other goroutines or threads, its bookkeeping. The
-// second division is a judgement. With a half beside, 27 of 366 figures of six healthy
-// lives are more than 25 % off, with three quarters 33, with nothing 46.
+// A client spends half of its CPU time per request on sending and half on handling the response.
+// Each half is split again into work that delays the request and background work: the runtime,
+// other goroutines or threads, and bookkeeping. The second split is an estimate. With half of the
+// work in the background, 27 of 366 figures from six healthy runs of real Kafka are more than 25 %
+// off, compared with 33 for three quarters and 46 for none.
 const (
-	clientShare = 2
-	clientWait  = 2
+	clientDirectionDivisor = 2
+	clientInlineDivisor    = 2
 )
 
-// Client is the client of a node beside broker b sending a request or taking an answer, of
-// which both together take so much processor time: it returns when that is done.
-func (m *machines) Client(b int, client nodeID, at sim.Time, both time.Duration) sim.Time {
-	work := both / clientShare
+// RunClientWork runs the work of sending a request or handling a response for a client colocated
+// with broker b, and returns its completion time. roundTripCPU is the CPU time of both directions
+// together.
+func (m *machines) RunClientWork(b int, client nodeID, at sim.Time, roundTripCPU time.Duration) sim.Time {
+	work := roundTripCPU / clientDirectionDivisor
 	if work == 0 {
 		return at
 	}
-	m.ran(b, client, work)
-	_, end := m.host.ServeClient(at, b, work/clientWait)
-	m.host.ServeClient(at, b, work-work/clientWait)
+	m.chargeCPUShare(b, client, work)
+	_, end := m.host.ServeClient(at, b, work/clientInlineDivisor)
+	m.host.ServeClient(at, b, work-work/clientInlineDivisor)
 	return end
 }
 
-// applyTime draws how long a broker takes to apply metadata that has arrived.
-func (m *machines) applyTime(b int) time.Duration {
-	law := m.host.Hardware(b).MetadataApply
-	return m.apply[b].LognormalDuration(law.Median, law.P99)
+// drawMetadataApplyTime draws how long broker b takes to apply a metadata update that it has
+// received.
+func (m *machines) drawMetadataApplyTime(b int) time.Duration {
+	latency := m.host.Hardware(b).MetadataApply
+	return m.applyStreams[b].LognormalDuration(latency.Median, latency.P99)
 }
 
-// resourceNames are the resources of broker.utilization.
+// resourceNames returns the resource labels of the broker.utilization metric.
 func resourceNames() []string { return []string{"cpu", "network", "disk"} }
 
-// resourceOf is the entry of resourceNames that a host's resource belongs to.
-func resourceOf() []int {
+// resourceIndexes maps each host resource to its index in resourceNames.
+func resourceIndexes() []int {
 	return []int{host.CPU: 0, host.NetworkIn: 1, host.NetworkOut: 1, host.DiskTime: 2}
 }
 
-// lossPosition takes a machine away and returns up to which of its bytes survive.
-func (m *machines) lossPosition(b int, now sim.Time) int64 { return int64(m.host.Lose(now, b)) }
+// loseMachine powers off the machine of broker b and returns the byte position up to which its
+// appended data survives.
+func (m *machines) loseMachine(b int, now sim.Time) int64 { return int64(m.host.LosePower(now, b)) }
 
-// checkMachines refuses machines whose processors are all in use before there is any load.
-func checkMachines(spec *scenario.Spec, brokers []scenario.Broker) error {
+// validateCPUCapacity returns an error if a machine's cores are fully used even without load.
+func validateCPUCapacity(spec *scenario.Spec, brokers []scenario.Broker) error {
 	for b := range brokers {
 		h := brokers[b].Hardware
-		_, sharers, _ := scenario.Alike(brokers, b)
-		if taken := h.CPUTaken(sharers); taken >= float64(h.Cores) {
+		_, sharers, _ := scenario.BrokersWithSameHardware(brokers, b)
+		if taken := h.BackgroundCPU(sharers); taken >= float64(h.Cores) {
 			return fmt.Errorf("scenario %s: %.3g processors are always in use under broker %d (cpu_idle of every broker there, and cpu_other), and its machine has %d (cores); "+
 				"give it more, or fewer brokers", spec.Name, taken, brokers[b].ID, h.Cores)
 		}
@@ -222,21 +228,21 @@ func checkMachines(spec *scenario.Spec, brokers []scenario.Broker) error {
 	return nil
 }
 
-// newMachines builds the hosts of one replication.
+// newMachines creates the brokers' hosts for one replication.
 func newMachines(brokers []scenario.Broker, config *scenario.BrokerConfig, nodes int, seed uint64) machines {
-	m := machines{host: host.NewMachines(brokers), rereads: make([]rereads, len(brokers))}
+	m := machines{host: host.NewMachines(brokers), diskReads: make([]diskReadHistory, len(brokers))}
 	m.host.SetThreads(config.NetworkThreads, config.IOThreads)
 	for b := range brokers {
-		phase := rng.New(seed, nameOf("broker", b+1), "flusher")
-		m.host.SetFlusher(b, phase.UniformDuration(0, 5*time.Second))
-		m.apply = append(m.apply, rng.New(seed, nameOf("broker", b+1), "metadata apply"))
-		m.fsync = append(m.fsync, rng.New(seed, nameOf("broker", b+1), "fsync"))
-		m.life = append(m.life, rng.New(seed, nameOf("broker", b+1), "life"))
-		m.runqueues = append(m.runqueues, runqueue{})
-		if brokers[b].Hardware.CPUShared && m.host.Processors(b) == b {
-			m.runqueues[b] = newRunqueue(nodes, rng.New(seed, nameOf("broker", b+1), "turns"))
+		phase := rng.New(seed, entityName("broker", b+1), "flusher")
+		m.host.SetFlusherPhase(b, phase.UniformDuration(0, 5*time.Second))
+		m.applyStreams = append(m.applyStreams, rng.New(seed, entityName("broker", b+1), "metadata apply"))
+		m.fsyncStreams = append(m.fsyncStreams, rng.New(seed, entityName("broker", b+1), "fsync"))
+		m.lifecycleStreams = append(m.lifecycleStreams, rng.New(seed, entityName("broker", b+1), "life"))
+		m.runQueues = append(m.runQueues, runQueue{})
+		if brokers[b].Hardware.CPUShared && m.host.CPUGroupID(b) == b {
+			m.runQueues[b] = newRunQueue(nodes, rng.New(seed, entityName("broker", b+1), "turns"))
 		}
-		m.heaps = append(m.heaps, newHeap(brokers[b].Hardware, rng.New(seed, nameOf("broker", b+1), "garbage")))
+		m.heaps = append(m.heaps, newJVMHeap(brokers[b].Hardware, rng.New(seed, entityName("broker", b+1), "garbage")))
 	}
 	return m
 }

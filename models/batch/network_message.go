@@ -8,140 +8,139 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// msgID is the index of a message in the world's slab.
+// A msgID is an index into network.messages.
 type msgID int32
 
-// noMessage ends a list of messages.
+// noMessage is the msgID that refers to no message. It also terminates linked lists of messages.
 const noMessage msgID = -1
 
-// A messageKind is what a message carries.
+// A messageKind is the type of a request or response.
 type messageKind uint8
 
 const (
 	msgProduce messageKind = iota + 1
 	msgProduceReply
-	msgFetch // a follower's
-	msgFetchReply
-	msgConsume // a consumer's fetch
-	msgConsumeReply
+	msgReplicaFetch // Fetch from a follower
+	msgReplicaFetchReply
+	msgConsumerFetch // Fetch from a consumer
+	msgConsumerFetchReply
 	msgMetadata
 	msgMetadataReply
 	msgConnect
 	msgConnected
-	msgGroup // join, sync, heartbeat, leave, find coordinator
+	msgGroup // JoinGroup, SyncGroup, Heartbeat, LeaveGroup or FindCoordinator
 	msgGroupReply
 	msgCommit
 	msgCommitReply
 	msgOffsets // OffsetFetch and ListOffsets
 	msgOffsetsReply
-	msgValidate // OffsetForLeaderEpoch
-	msgValidated
-	msgStore   // a coordinator's own record that waits for its commit
-	msgControl // register, heartbeat, alter partition
+	msgValidateOffset // OffsetForLeaderEpoch
+	msgValidateOffsetReply
+	msgGroupRecord // a coordinator's group metadata record that is waiting to be committed
+	msgControl     // BrokerRegistration, BrokerHeartbeat or AlterPartition
 	msgControlReply
-	msgStep // within a broker: a partition that it is to take a change of
+	msgLeaderChange // internal to a broker: applying one partition's leadership change
 )
 
-// A message is one request or response under way. Kind says which fields carry
-// meaning.
+// A message is a request or response in flight. Its kind determines which fields are used.
 type message struct {
-	kind     messageKind
-	sub      uint8 // of group and control messages: which one
-	code     uint8 // an error, in the words of the kind
-	acks     uint8
-	stuck    bool // waits for a cut to heal
-	turn     bool // it has waited for a processor, and may take one
-	enrolled bool // the coordinator has taken the partitions of a produce request into the producer's transaction
-	from     nodeID
-	to       nodeID
-	fromInc  incarnation // incarnation of the sending process
-	toInc    incarnation // incarnation that the connection was made to
-	conn     connID      // connection that keeps its messages in order; -1: none; see board
-	stream   int32       // whose draws the network takes
-	bytes    int64
-	number   int64 // request id
+	kind            messageKind
+	subtype         uint8 // request type within msgGroup or msgControl
+	errorCode       uint8 // its meaning depends on the message kind
+	acks            uint8
+	blocked         bool // waiting for a network partition to heal
+	grantedCPU      bool // the message has just left the run queue and may use a core
+	addedToTxn      bool // the coordinator has added the request's partitions to the transaction
+	from            nodeID
+	to              nodeID
+	fromIncarnation incarnation // incarnation of the sending process
+	toIncarnation   incarnation // incarnation of the receiver when the connection was made
+	conn            connID      // connection that orders the message, or -1; see attachToConnection
+	stream          int32       // index of the random stream in network.netStreams
+	bytes           int64
+	requestNumber   int64 // matches a response to its request
 
-	fetcher     fetcherID         // of a follower's fetch
-	call        callID            // of a group's request or commit: its content
-	group       int32             // of a coordinator's own record
-	version     int32             // of that
-	coordinator nodeID            // that a broker names; -1: none
-	epoch       kafka.BrokerEpoch // of a control request
-	metadata    int64             // offset that a heartbeat names
-	beat        uint8             // what a heartbeat wants, and its answer
+	fetcher        fetcherID         // fetcher that sent a replica fetch
+	call           groupCallID       // payload of a group request or offset commit
+	group          int32             // group that a msgGroupRecord belongs to
+	groupVersion   int32             // version of the group metadata in a msgGroupRecord
+	coordinator    nodeID            // result of FindCoordinator, or -1
+	brokerEpoch    kafka.BrokerEpoch // epoch of the broker that sends a control request
+	metadataOffset int64             // metadata offset reported in a broker heartbeat
+	heartbeatFlags uint8             // flags of a broker heartbeat or its response
 
-	sentAt   sim.Time
-	leftAt   sim.Time
-	expires  sim.Time
-	timeout  time.Duration // of a produce request, for the broker
-	throttle time.Duration // of an answer: for how long its client is to send nothing more
-	written  sim.Time      // when its leader had appended all of it, and flushed where that was due
-	ticket   int64         // of a request that waits; 0: it does not
-	open     int32         // parts of a produce request that wait for their commit
-	dial     time.Duration // its sender must connect first, and tries for so long at a time; 0: it is connected
-	next     msgID         // in a queue
-	parts    []part
-	entries  []entry
-	views    [][]producer.PartitionView // of a metadata answer: by topic asked about; shared
+	sentAt         sim.Time
+	leftMachineAt  sim.Time
+	deadline       sim.Time
+	timeout        time.Duration // broker-side timeout of a produce request
+	throttleTime   time.Duration // how long the client must pause after this response
+	appendedAt     sim.Time      // when the leader finished appending, including any required flush
+	ticket         int64         // identifies the request in the purgatory; 0 if it is not delayed
+	pendingParts   int32         // partitions of a produce request that are not committed yet
+	connectTimeout time.Duration // timeout per connection attempt; 0 if the sender is already connected
+	next           msgID         // next message in the same queue or free list
+	parts          []partitionData
+	entries        []logEntry
+	topicMetadata  [][]producer.PartitionMetadata // metadata response, per requested topic; shared and read-only
 }
 
-// A part is what a message says of one partition.
-type part struct {
-	partition kafka.PartitionID
-	replica   replicaID // of a follower
-	flat      flatID    // index in a group's flat list of partitions
-	code      uint8
-	batch     batchID
-	from      kafka.Offset
-	to        kafka.Offset
-	hw        kafka.Offset
-	start     kafka.Offset // the leader's log start
-	position  int64
-	epoch     kafka.LeaderEpoch
-	lastEpoch kafka.LeaderEpoch
-	leader    kafka.BrokerID
-	low, high int32 // range in message.entries
-	local     int32 // the client's own name of the batch
-	sequence  int32
-	pid       int64
-	pepoch    int16
+// A partitionData is the section of a request or response that concerns one partition.
+type partitionData struct {
+	partition            kafka.PartitionID
+	replica              replicaID        // follower replica, in a replica fetch
+	groupPartition       groupPartitionID // index into the group's list of partitions
+	errorCode            uint8
+	batch                batchID
+	from                 kafka.Offset
+	to                   kafka.Offset
+	hw                   kafka.Offset
+	logStart             kafka.Offset // the leader's log start offset
+	position             int64
+	leaderEpoch          kafka.LeaderEpoch
+	lastEpoch            kafka.LeaderEpoch
+	leader               kafka.BrokerID
+	firstEntry, endEntry int32 // half-open range of message.entries
+	clientBatchID        int32 // ID of the batch in the producer's state machine
+	sequence             int32
+	pid                  int64
+	producerEpoch        int16
 }
 
-// newMessage takes a message from the free list, empty but for its kept memory.
+// newMessage takes a message from the free list and resets it, keeping the capacity of its slices.
 func (n *network) newMessage(kind messageKind, from, to nodeID) msgID {
-	id := n.freeMessage
+	id := n.freeListHead
 	if id == noMessage {
 		id = msgID(len(n.messages))
 		n.messages = append(n.messages, message{})
 	} else {
-		n.freeMessage = n.messages[id].next
+		n.freeListHead = n.messages[id].next
 	}
 	m := &n.messages[id]
-	parts, entries, views := m.parts[:0], m.entries[:0], m.views[:0]
+	parts, entries, views := m.parts[:0], m.entries[:0], m.topicMetadata[:0]
 	*m = message{
-		kind: kind, from: from, to: to, conn: -1, next: noMessage, parts: parts, entries: entries, views: views,
-		fromInc: n.incarnation(from), toInc: n.incarnation(to), stream: int32(from),
+		kind: kind, from: from, to: to, conn: -1, next: noMessage, parts: parts, entries: entries, topicMetadata: views,
+		fromIncarnation: n.incarnationOf(from), toIncarnation: n.incarnationOf(to), stream: int32(from),
 	}
 	return id
 }
 
-// free returns a message to the free list.
-func (n *network) free(id msgID) {
+// freeMessage returns a message to the free list.
+func (n *network) freeMessage(id msgID) {
 	if conn := n.messages[id].conn; conn >= 0 {
-		n.connections.all[conn].messages--
+		n.connections.all[conn].messageCount--
 		n.connections.recycle(conn)
 	}
-	n.messages[id].next = n.freeMessage
+	n.messages[id].next = n.freeListHead
 	n.messages[id].kind = 0
-	n.freeMessage = id
+	n.freeListHead = id
 }
 
-// A messageQueue is a first-in-first-out list of messages linked by next.
+// A messageQueue is a FIFO list of messages linked through message.next.
 type messageQueue struct{ head, tail msgID }
 
 func emptyQueue() messageQueue { return messageQueue{noMessage, noMessage} }
 
-func (n *network) push(q *messageQueue, id msgID) {
+func (n *network) pushMessage(q *messageQueue, id msgID) {
 	n.messages[id].next = noMessage
 	if q.tail == noMessage {
 		q.head = id
@@ -151,7 +150,7 @@ func (n *network) push(q *messageQueue, id msgID) {
 	q.tail = id
 }
 
-func (n *network) pop(q *messageQueue) msgID {
+func (n *network) popMessage(q *messageQueue) msgID {
 	id := q.head
 	if id == noMessage {
 		return id

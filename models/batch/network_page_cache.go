@@ -2,27 +2,30 @@ package batch
 
 import "sort"
 
-// rereads are what a broker has read back from its disk. That takes the place of the oldest pages in memory as what is
-// appended does, so that one reader of old records sends others to the disk who are less far behind.
-type rereads struct {
-	marks []reread // in the order of time
-	total int64
+// A diskReadHistory tracks the data that a broker has read back from disk. Reads evict the oldest
+// cached pages just as appends do, so one consumer of old records can force consumers with less lag
+// to read from disk too.
+type diskReadHistory struct {
+	reads      []diskRead // in chronological order
+	totalBytes int64
 }
 
-// A reread began when the broker had appended so many bytes, and had read so many before.
-type reread struct{ appended, before int64 }
+// A diskRead holds the total bytes that a broker had appended and had read from disk when a read
+// began.
+type diskRead struct{ appendedBytes, bytesReadBefore int64 }
 
-func (r *rereads) add(appended, bytes int64) {
-	if n := len(r.marks); n == 0 || r.marks[n-1].appended < appended {
-		r.marks = append(r.marks, reread{appended, r.total})
+func (r *diskReadHistory) add(appended, bytes int64) {
+	if n := len(r.reads); n == 0 || r.reads[n-1].appendedBytes < appended {
+		r.reads = append(r.reads, diskRead{appended, r.totalBytes})
 	}
-	r.total += bytes
+	r.totalBytes += bytes
 }
 
-// since is how many bytes have been read since a position was appended.
-func (r *rereads) since(position int64) int64 {
-	if n := len(r.marks); n == 0 || r.marks[n-1].appended < position {
+// bytesReadSince returns the number of bytes read from disk since the data at position was
+// appended.
+func (r *diskReadHistory) bytesReadSince(position int64) int64 {
+	if n := len(r.reads); n == 0 || r.reads[n-1].appendedBytes < position {
 		return 0
 	}
-	return r.total - r.marks[sort.Search(len(r.marks), func(i int) bool { return r.marks[i].appended >= position })].before
+	return r.totalBytes - r.reads[sort.Search(len(r.reads), func(i int) bool { return r.reads[i].appendedBytes >= position })].bytesReadBefore
 }

@@ -2,17 +2,17 @@ package batch
 
 import "github.com/kafkasim/kafkasim/sim/rng"
 
-// resetNetwork numbers processes, racks and connections.
+// resetNetwork initializes the processes, racks and connections for a new replication.
 func (n *network) resetNetwork() {
-	p := n.plan
-	n.processes = make([]process, p.nodes)
+	p := n.topology
+	n.processes = make([]process, p.nodeCount)
 	for i := range n.processes {
-		n.processes[i] = process{up: true, hostUp: true, votes: true, inc: 1, diedInc: -1}
+		n.processes[i] = process{up: true, hostUp: true, voting: true, incarnation: 1, lastDeadIncarnation: -1}
 	}
 	for i := range p.members {
-		n.processes[p.memberAt+i].up = false
+		n.processes[p.firstMemberNode+i].up = false
 	}
-	n.rack = make([]int32, p.nodes)
+	n.nodeRack = make([]int32, p.nodeCount)
 	racks := map[string]int32{}
 	rackID := func(name string) int32 {
 		id, known := racks[name]
@@ -22,39 +22,39 @@ func (n *network) resetNetwork() {
 		}
 		return id
 	}
-	for i := range p.brokers {
-		n.rack[i] = rackID(p.brokerRacks[i])
+	for i := range p.brokerCount {
+		n.nodeRack[i] = rackID(p.brokerRacks[i])
 	}
-	for i := p.brokers; i < p.servers; i++ {
-		n.rack[i] = rackID(p.cluster.ControllerRacks[i-p.brokers])
+	for i := p.brokerCount; i < p.serverCount; i++ {
+		n.nodeRack[i] = rackID(p.cluster.ControllerRacks[i-p.brokerCount])
 	}
 	for i := range p.producers {
-		n.rack[p.producerAt+i] = rackID(p.producers[i].rack)
+		n.nodeRack[p.firstProducerNode+i] = rackID(p.producers[i].rack)
 	}
 	for i := range p.members {
-		n.rack[p.memberAt+i] = rackID(p.members[i].rack)
+		n.nodeRack[p.firstMemberNode+i] = rackID(p.members[i].rack)
 	}
-	n.connections = newConnections(len(p.producers)+len(p.members), p.brokers)
+	n.connections = newConnectionPool(len(p.producers)+len(p.members), p.brokerCount)
 	n.resetStreams()
 }
 
-// resetStreams names the random streams of the network: one a node, then one a fetcher.
+// resetStreams creates the network's random streams: one per node, followed by one per fetcher.
 func (n *network) resetStreams() {
-	p := n.plan
+	p := n.topology
 	n.netStreams = n.netStreams[:0]
-	for i := range p.servers {
-		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("server", i+1), "network"))
+	for i := range p.serverCount {
+		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("server", i+1), "network"))
 	}
 	for i := range p.producers {
 		pr := &p.producers[i]
-		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("producer/"+p.spec.Producers[pr.producer].Name, pr.instance), "network"))
+		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("producer/"+p.spec.Producers[pr.specIndex].Name, pr.instance), "network"))
 	}
 	for i := range p.members {
 		m := &p.members[i]
-		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("member/"+p.spec.Groups[m.group].Name, m.member), "network"))
+		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("member/"+p.spec.Groups[m.group].Name, m.indexInGroup), "network"))
 	}
-	n.fetcherAt = int32(len(n.netStreams))
-	for i := range p.brokers * p.brokers * p.cluster.Config.ReplicaFetchers {
-		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("fetcher", i), "network"))
+	n.firstFetcherStream = int32(len(n.netStreams))
+	for i := range p.brokerCount * p.brokerCount * p.cluster.Config.ReplicaFetchers {
+		n.netStreams = append(n.netStreams, rng.New(n.seed, entityName("fetcher", i), "network"))
 	}
 }

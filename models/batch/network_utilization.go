@@ -8,71 +8,76 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A loadMeter follows how busy the brokers' machines are while there is load, from the end
-// of the warm-up on.
-type loadMeter struct {
-	ticks               int64
-	began, second, last []host.Usage // by broker: at its beginning, at the last whole second, now
-	peak                []shares     // by broker: the highest over a second
+// A utilizationMeter measures how busy the brokers' machines are from the end of the warm-up to the
+// end of the load.
+type utilizationMeter struct {
+	ticks                         int64
+	atStart, atLastSecond, latest []host.Usage  // cumulative usage of each broker
+	peak                          []utilization // per broker: highest utilization over one second
 }
 
-// shares are those of the time that resources were in use, as resourceNames lists them.
-type shares [3]float64
+// A utilization holds the fraction of time that each resource was busy, in the order of
+// resourceNames.
+type utilization [3]float64
 
-// sample takes a tick; ends says that it is the last one.
-func (m *loadMeter) sample(now sim.Time, machines *host.Machines, brokers int, ends bool) {
-	whole := m.ticks%int64(time.Second/tickStep) == 0
+// sample is called at every tick. It reads the machines' usage once per second and at the last
+// tick.
+func (m *utilizationMeter) sample(now sim.Time, machines *host.Machines, brokers int, isLast bool) {
+	isWholeSecond := m.ticks%int64(time.Second/sampleInterval) == 0
 	m.ticks++
-	if !whole && !ends {
+	if !isWholeSecond && !isLast {
 		return
 	}
 	for b := range brokers {
 		usage := machines.Usage(now, b)
-		if len(m.began) < brokers {
-			m.began, m.second, m.last = append(m.began, usage), append(m.second, usage), append(m.last, usage)
-			m.peak = append(m.peak, shares{})
+		if len(m.atStart) < brokers {
+			m.atStart, m.atLastSecond, m.latest = append(m.atStart, usage), append(m.atLastSecond, usage), append(m.latest, usage)
+			m.peak = append(m.peak, utilization{})
 			continue
 		}
-		m.last[b] = usage
-		if whole {
-			m.peak[b] = m.peak[b].highest(sharesOf(usage, m.second[b]))
-			m.second[b] = usage
+		m.latest[b] = usage
+		if isWholeSecond {
+			m.peak[b] = m.peak[b].maxWith(utilizationBetween(usage, m.atLastSecond[b]))
+			m.atLastSecond[b] = usage
 		}
 	}
 }
 
-// sharesOf are the shares of the time between two instants.
-func sharesOf(usage, earlier host.Usage) (s shares) {
-	for r, at := range resourceOf() {
-		s[at] = max(s[at], usage.Utilization(host.Resource(r), earlier))
+// utilizationBetween returns the utilization between two readings of a machine's cumulative usage.
+func utilizationBetween(usage, earlier host.Usage) (s utilization) {
+	for r, index := range resourceIndexes() {
+		s[index] = max(s[index], usage.Utilization(host.Resource(r), earlier))
 	}
 	return s
 }
 
-// highest are the higher ones of two.
-func (s shares) highest(other shares) shares {
+// maxWith returns the element-wise maximum of s and other.
+func (s utilization) maxWith(other utilization) utilization {
 	for i := range s {
 		s[i] = max(s[i], other[i])
 	}
 	return s
 }
 
-// busiest is that of the resource that was in use most.
-func (s shares) busiest() tally.Share { return tally.Share{Value: max(s[0], s[1], s[2]), Known: true} }
+// busiest returns the utilization of the busiest resource.
+func (s utilization) busiest() tally.Utilization {
+	return tally.Utilization{Value: max(s[0], s[1], s[2]), Known: true}
+}
 
-// report fills in the mean and the peak of each broker, and the highest of all brokers.
-func (m *loadMeter) report(s *tally.Sheet) {
-	var mean, peak shares
-	for b := range m.began {
-		each := sharesOf(m.last[b], m.began[b])
-		most := each.highest(m.peak[b]) // of a load that is shorter than a second
-		s.Brokers[b].Busiest, s.Brokers[b].Peak = each.busiest(), most.busiest()
-		mean, peak = mean.highest(each), peak.highest(most)
+// report stores the mean and peak utilization of each broker in s, along with the maximum over all
+// brokers.
+func (m *utilizationMeter) report(s *tally.Counts) {
+	var mean, peak utilization
+	for b := range m.atStart {
+		brokerMean := utilizationBetween(m.latest[b], m.atStart[b])
+		brokerPeak := brokerMean.maxWith(m.peak[b]) // the load may have lasted less than a second
+		s.Brokers[b].MeanUtilization, s.Brokers[b].PeakUtilization = brokerMean.busiest(), brokerPeak.busiest()
+		mean, peak = mean.maxWith(brokerMean), peak.maxWith(brokerPeak)
 	}
-	s.Busiest, s.Peak = mean.busiest(), peak.busiest()
+	s.MeanUtilization, s.PeakUtilization = mean.busiest(), peak.busiest()
 	for i, name := range resourceNames() {
 		s.Resources = append(s.Resources, tally.Resource{
-			Name: name, Use: tally.Share{Value: mean[i], Known: true}, Peak: tally.Share{Value: peak[i], Known: true},
+			Name: name, MeanUtilization: tally.Utilization{Value: mean[i], Known: true}, PeakUtilization: tally.Utilization{Value: peak[i], Known: true},
 		})
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// TestUtilizationIsThatOfTheLoad: what comes after the load dilutes nothing, and the peak
-// is that of the busiest second.
-func TestUtilizationIsThatOfTheLoad(t *testing.T) {
+// TestUtilizationCoversOnlyTheLoadPeriod checks that the drain period does not dilute utilization,
+// and that the peak is the utilization of the busiest second.
+func TestUtilizationCoversOnlyTheLoadPeriod(t *testing.T) {
 	t.Parallel()
 	const text = `
 scenario: utilization
@@ -24,17 +24,17 @@ producers:
     config: {linger.ms: 0, batch.size: 0}
 consumers: [{group: readers, topics: [events], members: 1, processing: {time: 0 s}, config: {session.timeout.ms: 120000}}]
 faults: [{at: 1 s, kind: consumer_pause, target: member 1 of readers, duration: %s}]`
-	run := func(pause string) outcome {
-		spec := parse(t, fmt.Sprintf(text, pause))
-		plane, err := New(spec)
+	run := func(pause string) runResult {
+		spec := mustParse(t, fmt.Sprintf(text, pause))
+		model, err := New(spec)
 		if err != nil {
 			t.Fatal(err)
 		}
-		rep, err := plane.NewRunner().Run(t.Context(), 0)
+		rep, err := model.NewRunner().Run(t.Context(), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return outcome{t, rep}
+		return runResult{t, rep}
 	}
 	short, long := run("10 s"), run("1 min")
 	for _, name := range []string{"broker.utilization", "broker.utilization.peak", "broker.utilization{resource=cpu}"} {
@@ -42,8 +42,9 @@ faults: [{at: 1 s, kind: consumer_pause, target: member 1 of readers, duration: 
 			t.Errorf("%s = %g, and %g when readers come a minute after the load", name, a, b)
 		}
 	}
-	// 2 of the 8 s have twenty times the load of the other 6: a busiest second has 20·8/(2·20 + 6) =
-	// 3.5 times the mean, give or take what Poisson arrivals do to 2,000 records (2 %).
+	// Two of the 8 s carry twenty times the load of the other six, so the busiest second has
+	// 20·8/(2·20 + 6) = 3.5 times the mean. Poisson arrivals add about 2 % of noise at 2,000
+	// records.
 	mean, peak := short.value("broker.utilization{resource=network}"), short.value("broker.utilization.peak{resource=network}")
 	if ratio := peak / mean; ratio < 3.2 || ratio > 3.8 {
 		t.Errorf("the network is in use for %g of the time, and for %g of the busiest second", mean, peak)

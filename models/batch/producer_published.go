@@ -8,67 +8,69 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A publisher is how a service publishes.
+// A publisher describes how a service publishes records to Kafka.
 type publisher struct {
-	first        producerID // the instance of its producer that its own first one has
-	acknowledged bool       // it waits for the acknowledgement, and not only for room in the buffer
+	firstProducer producerID // producer instance of the service's first instance
+	waitsForAck   bool       // the service waits for the acknowledgement, not only for buffer space
 }
 
-// recordSizes draws the sizes of what is published for requests.
-type recordSizes struct {
-	sizes  workload.Sizes
+// A recordSizeSampler draws the sizes of the records that services publish for one request load.
+type recordSizeSampler struct {
+	sizes  workload.SizeSampler
 	stream rng.Stream
 }
 
-// A publication is what a record has that a service published.
-type publication struct {
-	since  sim.Time // when the request that it comes from was first made; 0: it comes from none
-	caller int32    // who made it
-	ticket int64    // of who waits for it; 0: nobody does
-	acked  bool     // for its acknowledgement
+// A publishedRecord holds the extra state of a record that a service has published.
+type publishedRecord struct {
+	requestStartedAt sim.Time // when the originating request was first made, or 0 if there is none
+	caller           int32    // index of the request load that made the request
+	waiterID         int64    // identifies the call that waits for this record, or 0
+	waitsForAck      bool     // the waiting call needs the acknowledgement, not only buffer space
 }
 
-// Publish gives a service's record to the producer of its instance.
+// Publish sends a service's record through the producer of the service instance.
 func (cl *clients) Publish(now sim.Time, p services.Publication) {
-	by := &cl.publishers[p.Service]
-	i := by.first + producerID(p.Instance)
-	s := &cl.cluster.producer[i]
-	law, draws := &s.sizes, &s.sizeStream
+	pub := &cl.publishers[p.Service]
+	i := pub.firstProducer + producerID(p.Instance)
+	s := &cl.cluster.producers[i]
+	sizes, random := &s.sizes, &s.sizeStream
 	if p.Caller >= 0 {
-		law, draws = &cl.loads[p.Caller].sizes, &cl.loads[p.Caller].stream
+		sizes, random = &cl.callerRecordSizes[p.Caller].sizes, &cl.callerRecordSizes[p.Caller].stream
 	}
 	id := recordID(len(cl.cluster.records))
 	for len(cl.cluster.published) < int(id) {
-		cl.cluster.published = append(cl.cluster.published, publication{})
+		cl.cluster.published = append(cl.cluster.published, publishedRecord{})
 	}
-	cl.cluster.published = append(cl.cluster.published, publication{p.Since, int32(max(0, p.Caller)), p.Ticket, by.acknowledged})
-	cl.offer(now, i, s.partition(), law.Next(draws))
-	if cl.cluster.producer[i].down {
-		cl.answerPublisher(now, id, false)
-	}
-}
-
-// buffered answers who waits until its record has room in the producer's buffer.
-func (cl *clients) buffered(now sim.Time, id recordID) {
-	if int(id) < len(cl.cluster.published) && !cl.cluster.published[id].acked {
-		cl.answerPublisher(now, id, true)
+	cl.cluster.published = append(cl.cluster.published, publishedRecord{p.RequestStart, int32(max(0, p.Caller)), p.Ticket, pub.waitsForAck})
+	cl.produceRecord(now, i, s.nextPartition(), sizes.Next(random))
+	if cl.cluster.producers[i].down {
+		cl.notifyPublisher(now, id, false)
 	}
 }
 
-// answerPublishers answers who waits for the end of a batch.
-func (cl *clients) answerPublishers(now sim.Time, b *batchState, how producer.Outcome) {
-	if len(cl.cluster.published) == 0 || how == producer.OutcomeSplit {
+// onRecordBuffered unblocks a service that was waiting only for space in the producer's buffer.
+func (cl *clients) onRecordBuffered(now sim.Time, id recordID) {
+	if int(id) < len(cl.cluster.published) && !cl.cluster.published[id].waitsForAck {
+		cl.notifyPublisher(now, id, true)
+	}
+}
+
+// notifyBatchPublishers reports the outcome of a batch to the services that are waiting for its
+// records.
+func (cl *clients) notifyBatchPublishers(now sim.Time, b *batchState, outcome producer.Outcome) {
+	if len(cl.cluster.published) == 0 || outcome == producer.OutcomeSplit {
 		return
 	}
-	for r := b.first; r >= 0; r = cl.cluster.records[r].next {
-		cl.answerPublisher(now, r, how == producer.OutcomeAcked)
+	for r := b.firstRecord; r >= 0; r = cl.cluster.records[r].next {
+		cl.notifyPublisher(now, r, outcome == producer.OutcomeAcked)
 	}
 }
 
-// answerPublisher answers who waits for a record, if somebody does.
-func (cl *clients) answerPublisher(now sim.Time, id recordID, good bool) {
-	if int(id) < len(cl.cluster.published) && cl.cluster.published[id].ticket != 0 {
-		cl.services.Published(now, cl.cluster.published[id].ticket, good)
-		cl.cluster.published[id].ticket = 0
+// notifyPublisher reports a record's success or failure to the service that is waiting for it, if
+// any.
+func (cl *clients) notifyPublisher(now sim.Time, id recordID, ok bool) {
+	if int(id) < len(cl.cluster.published) && cl.cluster.published[id].waiterID != 0 {
+		cl.services.CompletePublish(now, cl.cluster.published[id].waiterID, ok)
+		cl.cluster.published[id].waiterID = 0
 	}
 }

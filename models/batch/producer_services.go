@@ -6,25 +6,26 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// changeServices begins or ends what a fault does to the instances that it names. One that dies takes its producer along.
-func (cl *clients) changeServices(now sim.Time, f *scenario.Fault, begins bool) {
-	t := services.TroubleOf(f)
-	spec := &cl.plan.spec.Services[f.Target.Service]
+// applyServiceFault starts or ends a fault on the service instances that it targets. An instance
+// that goes down also crashes its producer.
+func (cl *clients) applyServiceFault(now sim.Time, f *scenario.Fault, begins bool) {
+	t := services.InstanceFaultOf(f)
+	spec := &cl.topology.spec.Services[f.Target.Service]
 	for n := range spec.Instances {
 		if f.Target.Node != 0 && f.Target.Node != n+1 {
 			continue
 		}
-		publishes, writer := t.Down && spec.Publishes != nil, cl.publishers[f.Target.Service].first+producerID(n)
+		publishes, producerIndex := t.Down && spec.Publishes != nil, cl.publishers[f.Target.Service].firstProducer+producerID(n)
 		if begins {
-			cl.services.Break(now, f.Target.Service, n, t)
+			cl.services.InjectFault(now, f.Target.Service, n, t)
 			if publishes {
-				cl.crashProducer(now, writer)
+				cl.crashProducer(now, producerIndex)
 			}
 			continue
 		}
-		cl.services.Heal(f.Target.Service, n, t)
+		cl.services.ClearFault(f.Target.Service, n, t)
 		if publishes {
-			cl.restartProducer(now, writer)
+			cl.restartProducer(now, producerIndex)
 		}
 	}
 }

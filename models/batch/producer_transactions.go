@@ -5,179 +5,186 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A stint is how far an application is with the transaction in which it writes.
-type stint struct {
-	stage  stintStage
-	number int64             // of the transaction; events of earlier ones are stale
-	epoch  int32             // the producer epoch in which it sends
-	open   bool              // it has sent something since the last commit
-	offset bool              // the group's coordinator has the offsets that are committed with it
-	held   []producer.Record // what it is to send when the commit is done
+// A txnProgress tracks a transactional producer's current transaction from the application's side.
+type txnProgress struct {
+	stage          txnStage
+	generation     int64             // identifies the transaction, so that events of earlier ones are ignored
+	epoch          int32             // producer epoch that the application sends with
+	open           bool              // records have been sent since the last commit
+	hasSentOffsets bool              // the group coordinator has accepted the transaction's offsets
+	heldRecords    []producer.Record // records to send after the commit completes
 }
 
-// A stintStage is what it does.
-type stintStage uint8
+// A txnStage is a stage of a producer's transaction.
+type txnStage uint8
 
 const (
-	writing  stintStage = iota
-	flushing            // it commits, and what it has sent is not all answered
-	ending              // it waits for the coordinator
-	ended               // the coordinator has decided, and its response is on the way
+	txnWriting  txnStage = iota
+	txnFlushing          // the commit is waiting for outstanding produce responses
+	txnEnding            // the commit is waiting for the coordinator
+	txnEnded             // the coordinator has decided, and its response is in flight
 )
 
-// mayWrite says whether an application may send a record now, which begins a transaction if none is open. While it commits it
-// keeps the record (KafkaProducer.commitTransaction blocks, and there is one transaction at a time).
-func (cl *clients) mayWrite(now sim.Time, i producerID, r producer.Record) bool {
-	s := &cl.cluster.producer[i].stint
-	if s.stage != writing {
-		s.held = append(s.held, r)
+// admitToTxn reports whether the application may send a record now, and begins a transaction if
+// none is open. During a commit it holds the record back and returns false, because
+// KafkaProducer.commitTransaction blocks and a producer has only one transaction at a time.
+func (cl *clients) admitToTxn(now sim.Time, i producerID, r producer.Record) bool {
+	s := &cl.cluster.producers[i].txnProgress
+	if s.stage != txnWriting {
+		s.heldRecords = append(s.heldRecords, r)
 		return false
 	}
 	if !s.open {
 		s.open = true
-		s.number++
-		cl.engine.Schedule(now.Add(cl.plan.spec.Producers[cl.plan.producers[i].producer].CommitEvery), evTransaction, cl.producerNode(i), s.number)
+		s.generation++
+		cl.engine.Schedule(now.Add(cl.topology.spec.Producers[cl.topology.producers[i].specIndex].CommitEvery), evTxnCommitDue, cl.producerNode(i), s.generation)
 	}
 	return true
 }
 
-// onTransactionDue is an application that commits its transaction, or asks its coordinator again. A commit waits for all
-// that was sent before it, and lets nothing linger.
+// onTransactionDue starts committing a producer's transaction, or retries its request to the
+// coordinator. A commit flushes all lingering batches and waits for their responses.
 func (cl *clients) onTransactionDue(now sim.Time, i producerID, number int64) {
-	p := &cl.cluster.producer[i]
+	p := &cl.cluster.producers[i]
 	switch {
-	case p.down || p.stint.number != number:
-	case p.stint.stage == ending:
+	case p.down || p.txnProgress.generation != number:
+	case p.txnProgress.stage == txnEnding:
 		cl.endTransaction(now, i)
-	case p.stint.stage == writing && cl.servers.worker(i) >= 0:
-		cl.workDue(now, cl.servers.worker(i))
+	case p.txnProgress.stage == txnWriting && cl.servers.exactlyOnceMember(i) >= 0:
+		cl.onTxnCommitDue(now, cl.servers.exactlyOnceMember(i))
 	default:
-		cl.commit(now, i)
+		cl.commitTransaction(now, i)
 	}
 }
 
-// commit begins the end of a transaction.
-func (cl *clients) commit(now sim.Time, i producerID) {
-	p := &cl.cluster.producer[i]
-	p.stint.stage = flushing
-	p.stint.number++ // it may have come before its time
-	cl.act(now, i, p.machine.Flush(now, cl.effects[:0]))
-	cl.flushed(now, i)
+// commitTransaction starts a transaction's commit by flushing the producer.
+func (cl *clients) commitTransaction(now sim.Time, i producerID) {
+	p := &cl.cluster.producers[i]
+	p.txnProgress.stage = txnFlushing
+	p.txnProgress.generation++ // invalidates the timer, because the commit may be early
+	cl.applyProducerEffects(now, i, p.stateMachine.Flush(now, cl.effects[:0]))
+	cl.endTxnIfFlushed(now, i)
 }
 
-// flushed goes on with a commit if nothing is under way any more.
-func (cl *clients) flushed(now sim.Time, i producerID) {
-	p := &cl.cluster.producer[i]
-	if p.stint.stage == flushing && p.machine.Oldest() == sim.Never && p.machine.Waiting() == 0 {
-		p.stint.stage = ending
+// endTxnIfFlushed continues a commit once the producer has no outstanding records.
+func (cl *clients) endTxnIfFlushed(now sim.Time, i producerID) {
+	p := &cl.cluster.producers[i]
+	if p.txnProgress.stage == txnFlushing && p.stateMachine.OldestBatchTime() == sim.Never && p.stateMachine.WaitingCount() == 0 {
+		p.txnProgress.stage = txnEnding
 		cl.endTransaction(now, i)
 	}
 }
 
-// endTransaction asks the coordinator to commit. Where nothing was written there is nobody to ask.
+// endTransaction sends the commit to the transaction coordinator. An empty transaction ends without
+// a request.
 func (cl *clients) endTransaction(now sim.Time, i producerID) {
-	p := &cl.cluster.producer[i]
+	p := &cl.cluster.producers[i]
 	if cl.isFenced(i) {
 		cl.recoverFromAbort(now, i)
 		return
 	}
-	if m := cl.servers.worker(i); m >= 0 && !p.stint.offset {
-		switch wait, how := cl.servers.offerOffsets(now, m); how {
-		case offerRefused:
-			cl.abortWork(now, i)
-		case offerTaken:
-			p.stint.offset = true
+	if m := cl.servers.exactlyOnceMember(i); m >= 0 && !p.txnProgress.hasSentOffsets {
+		switch wait, outcome := cl.servers.sendOffsetsToTransaction(now, m); outcome {
+		case txnOffsetsRejected:
+			cl.abortConsumerTxn(now, i)
+		case txnOffsetsAccepted:
+			p.txnProgress.hasSentOffsets = true
 			fallthrough
-		case offerLater:
-			cl.engine.Schedule(now.Add(wait), evTransaction, cl.producerNode(i), p.stint.number)
+		case txnOffsetsRetry:
+			cl.engine.Schedule(now.Add(wait), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
 		}
 		return
 	}
 	at := now
-	if t := &cl.cluster.transactions.of[i]; t.began != sim.Never && !t.decided {
-		answered, done := cl.servers.decide(now, i)
+	if t := &cl.cluster.transactions.byProducer[i]; t.startedAt != sim.Never && !t.completing {
+		answered, done := cl.servers.commitTransaction(now, i)
 		if !done {
-			cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, markersWait)), evTransaction, cl.producerNode(i), p.stint.number)
+			cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnBackoff)), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
 			return
 		}
-		at, p.stint.epoch = answered, t.epoch
+		at, p.txnProgress.epoch = answered, t.epoch
 	}
-	p.stint.stage = ended
-	cl.engine.Schedule(at, evCommitted, cl.producerNode(i), p.stint.number)
+	p.txnProgress.stage = txnEnded
+	cl.engine.Schedule(at, evTxnCommitted, cl.producerNode(i), p.txnProgress.generation)
 }
 
-// isFenced reports whether the coordinator has aborted a producer's transaction and the application has not started a new one.
+// isFenced reports whether the coordinator has aborted a producer's transaction and the application
+// has not started a new one.
 func (cl *clients) isFenced(i producerID) bool {
-	return cl.cluster.producer[i].config.Transactional && cl.cluster.producer[i].stint.epoch != cl.cluster.transactions.of[i].epoch
+	return cl.cluster.producers[i].config.Transactional && cl.cluster.producers[i].txnProgress.epoch != cl.cluster.transactions.byProducer[i].epoch
 }
 
-// onFenced handles a batch that fails after the coordinator has aborted its transaction. The application ends the
-// transaction without waiting for its commit interval.
+// onFenced handles a batch that fails after the coordinator has aborted its transaction. The
+// application ends the transaction without waiting for its commit interval.
 func (cl *clients) onFenced(now sim.Time, i producerID, b *batchState) {
-	b.aborted, b.timedOut = true, true
-	if s := &cl.cluster.producer[i].stint; s.stage == writing && cl.isFenced(i) {
-		cl.engine.Schedule(now, evTransaction, cl.producerNode(i), s.number)
+	b.aborted, b.txnTimedOut = true, true
+	if s := &cl.cluster.producers[i].txnProgress; s.stage == txnWriting && cl.isFenced(i) {
+		cl.engine.Schedule(now, evTxnCommitDue, cl.producerNode(i), s.generation)
 	}
 }
 
 // recoverFromAbort lets a fenced application continue with a new transaction. An exactly-once consumer reads its input again.
 // Other applications do not resend the aborted records, just as they do not resend records that expire.
 func (cl *clients) recoverFromAbort(now sim.Time, i producerID) {
-	if cl.servers.worker(i) >= 0 {
-		cl.abortWork(now, i)
+	if cl.servers.exactlyOnceMember(i) >= 0 {
+		cl.abortConsumerTxn(now, i)
 		return
 	}
-	s := &cl.cluster.producer[i].stint
-	s.stage, s.epoch = ended, cl.cluster.transactions.of[i].epoch
-	cl.engine.Schedule(now, evCommitted, cl.producerNode(i), s.number)
+	s := &cl.cluster.producers[i].txnProgress
+	s.stage, s.epoch = txnEnded, cl.cluster.transactions.byProducer[i].epoch
+	cl.engine.Schedule(now, evTxnCommitted, cl.producerNode(i), s.generation)
 }
 
-// initTransactions aborts what the previous process left open, and gives a new process an epoch that fences the requests
-// still in flight (TransactionCoordinator.handleInitProducerId).
+// initTransactions aborts the transaction that the previous process left open, and gives the new
+// process an epoch that fences requests still in flight
+// (TransactionCoordinator.handleInitProducerId).
 func (cl *clients) initTransactions(now sim.Time, i producerID) {
-	if !cl.cluster.producer[i].config.Transactional {
+	if !cl.cluster.producers[i].config.Transactional {
 		return
 	}
 	cl.servers.abortTransaction(now, i)
-	cl.cluster.transactions.of[i].epoch++
-	cl.cluster.producer[i].stint.epoch = cl.cluster.transactions.of[i].epoch
+	cl.cluster.transactions.byProducer[i].epoch++
+	cl.cluster.producers[i].txnProgress.epoch = cl.cluster.transactions.byProducer[i].epoch
 }
 
-// onCommitted lets an application continue when its transaction has ended.
-func (cl *clients) onCommitted(now sim.Time, i producerID, number int64) {
-	p := &cl.cluster.producer[i]
-	if p.down || p.stint.number != number {
+// onTransactionEnded resumes an application after its transaction has ended, and sends the records
+// that it held back.
+func (cl *clients) onTransactionEnded(now sim.Time, i producerID, number int64) {
+	p := &cl.cluster.producers[i]
+	if p.down || p.txnProgress.generation != number {
 		return
 	}
-	p.stint.stage, p.stint.open, p.stint.offset = writing, false, false
-	held := p.stint.held
-	p.stint.held = nil
+	p.txnProgress.stage, p.txnProgress.open, p.txnProgress.hasSentOffsets = txnWriting, false, false
+	held := p.txnProgress.heldRecords
+	p.txnProgress.heldRecords = nil
 	for _, r := range held {
-		if cl.mayWrite(now, i, r) {
-			cl.hand(now, i, r)
+		if cl.admitToTxn(now, i, r) {
+			cl.passToClient(now, i, r)
 		}
 	}
-	if p.stint.held == nil {
-		p.stint.held = held[:0]
+	if p.txnProgress.heldRecords == nil {
+		p.txnProgress.heldRecords = held[:0]
 	}
-	if m := cl.servers.worker(i); m >= 0 {
-		cl.workCommitted(now, m)
+	if m := cl.servers.exactlyOnceMember(i); m >= 0 {
+		cl.onConsumerTxnCommitted(now, m)
 	}
 }
 
-// dropStint is the end of a process whose application had not sent everything.
-func (cl *clients) dropStint(i producerID) {
-	s := &cl.cluster.producer[i].stint
-	for _, r := range s.held {
-		cl.cluster.noteDropped(i, recordID(r.ID), producer.OutcomeCrashed)
+// discardTxnOnCrash resets a crashed producer's transaction state and counts its held records as
+// lost.
+func (cl *clients) discardTxnOnCrash(i producerID) {
+	s := &cl.cluster.producers[i].txnProgress
+	for _, r := range s.heldRecords {
+		cl.cluster.countDropped(i, recordID(r.ID), producer.OutcomeCrashed)
 	}
-	*s = stint{number: s.number + 1, epoch: s.epoch, held: s.held[:0]}
+	*s = txnProgress{generation: s.generation + 1, epoch: s.epoch, heldRecords: s.heldRecords[:0]}
 }
 
-// abortWork is a member that cannot commit: it aborts its transaction, and begins again behind what is committed.
-func (cl *clients) abortWork(now sim.Time, i producerID) {
-	p := &cl.cluster.producer[i]
+// abortConsumerTxn aborts the transaction of an exactly-once consumer that cannot commit. The
+// consumer restarts from the committed offsets.
+func (cl *clients) abortConsumerTxn(now sim.Time, i producerID) {
+	p := &cl.cluster.producers[i]
 	cl.servers.abortTransaction(now, i)
-	p.stint = stint{number: p.stint.number + 1, epoch: cl.cluster.transactions.of[i].epoch, held: p.stint.held[:0]}
-	cl.workAborted(now, cl.servers.worker(i))
+	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, epoch: cl.cluster.transactions.byProducer[i].epoch, heldRecords: p.txnProgress.heldRecords[:0]}
+	cl.onConsumerTxnAborted(now, cl.servers.exactlyOnceMember(i))
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// unlucky is a small cluster in which everything fails every few minutes.
-const unlucky = `scenario: unlucky
+// frequentFaultsScenario is a small cluster in which every kind of component fails every few
+// minutes.
+const frequentFaultsScenario = `scenario: unlucky
 duration: 1 h
 cluster: {brokers: 3, controllers: 3, hardware: container}
 topics:
@@ -25,18 +26,19 @@ faults:
   - {process: exponential, mtbf: 20 min, each: controller, kind: controller_crash, duration: 30 s}
 `
 
-// TestEverythingFailsAllTheTime: the runner itself looks at its invariants and counts every
-// record (result.Conserved). Replications differ, and one is the same each time.
-func TestEverythingFailsAllTheTime(t *testing.T) {
+// TestInvariantsHoldUnderFrequentRandomFaults relies on the runner to check its invariants and
+// account for every record (result.CheckConservation). It also checks that replications differ from
+// each other and are reproducible.
+func TestInvariantsHoldUnderFrequentRandomFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("hours of simulated time")
 	}
 	t.Parallel()
-	plane, err := New(parse(t, unlucky))
+	model, err := New(mustParse(t, frequentFaultsScenario))
 	if err != nil {
 		t.Fatal(err)
 	}
-	runner := plane.NewRunner()
+	runner := model.NewRunner()
 	run := func(number int) result.Replication {
 		out, err := runner.Run(t.Context(), number)
 		if err != nil {
@@ -52,12 +54,12 @@ func TestEverythingFailsAllTheTime(t *testing.T) {
 	for _, r := range []result.Replication{first, second} {
 		for _, text := range r.Warnings {
 			t.Log(text)
-			if text == scenario.SkippedAtRandom {
+			if text == scenario.SkippedRandomFaultsWarning {
 				skips++
 			}
 		}
 	}
-	// 60 times an hour something fails, of which a tenth is away.
+	// There are about 60 faults per hour, and a tenth of them target a node that is already down.
 	if skips != 2 {
 		t.Errorf("%d of two runs say that faults were skipped, want each once", skips)
 	}

@@ -15,210 +15,214 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// recorderRoom is how many events of traffic a recorder takes: some 300 MB. What
-// comes after them is left out, and the story says so.
-const recorderRoom = 8_000_000
+// maxTrafficEvents is the maximum number of traffic events that a recorder stores, which takes
+// about 300 MB. Later ones are dropped, and the event log is marked as limited.
+const maxTrafficEvents = 8_000_000
 
-// A recorder writes down what happens in one replication. The world calls it, where
-// something happens, by the tell methods of recorder_hooks.go; without one they do
-// nothing. It draws nothing, schedules nothing and changes nothing of the world.
+// A recorder builds the event log of one replication. The world calls it through the hooks in
+// recorder_hooks.go, which do nothing if there is no recorder. It never draws random numbers,
+// schedules events or changes the world.
 type recorder struct {
-	eventlog.Story
-	world  *world // looked at only
-	room   int
-	seen   []int64              // by replica: position in its log up to which appends are written down
-	beats  []sim.Time           // by broker: when the active controller last heard of it
-	states []groupMoment        // by group: as last written down
-	failed map[failedRecord]int // where in Failures
+	eventlog.Log
+	world             *world // read only
+	remainingEvents   int
+	recordedPositions []int64            // by replica, the log position up to which appends are recorded
+	lastHeartbeatAt   []sim.Time         // by broker, when the active controller last received a heartbeat
+	groupSnapshots    []groupSnapshot    // by group, the last recorded coordinator state
+	failureIndex      map[failureKey]int // index into Failures
 }
 
-// A groupMoment is a group's coordinator as it was last written down.
-type groupMoment struct {
+// A groupSnapshot is the state and generation of a consumer group as last recorded.
+type groupSnapshot struct {
 	state      groups.GroupState
 	generation groups.Generation
 }
 
-// A failedRecord is a record that a group has failed to process.
-type failedRecord struct {
+// A failureKey identifies a record that a group has failed to process.
+type failureKey struct {
 	group  int
 	record recordID
 }
 
-// Follow runs replication number (from 0) as Run does, and writes down what happens
-// in it: its result is the same as Run's.
-func (r *Runner) Follow(ctx context.Context, number int) (result.Replication, *eventlog.Story, error) {
-	rec := &recorder{room: recorderRoom, failed: map[failedRecord]int{}}
+// Record runs the given replication (numbered from 0) and also returns its event log. The result is
+// the same as that of Run.
+func (r *Runner) Record(ctx context.Context, number int) (result.Replication, *eventlog.Log, error) {
+	rec := &recorder{remainingEvents: maxTrafficEvents, failureIndex: map[failureKey]int{}}
 	out, err := r.run(ctx, number, rec)
 	if err != nil {
 		return out, nil, err
 	}
-	rec.end()
-	return out, &rec.Story, nil
+	rec.finish()
+	return out, &rec.Log, nil
 }
 
-// since is an instant in the scenario's time.
-func sinceStart(at sim.Time) time.Duration { return at.Sub(sim.Time(prologue)) }
+// sinceStart converts a simulation time to the time since the scenario's start, which excludes the
+// prologue.
+func sinceStart(at sim.Time) time.Duration { return at.Sub(sim.Time(prologueDuration)) }
 
-// takes says whether there is room for another event of traffic.
-func (r *recorder) takes() bool {
-	if r.room <= 0 {
-		r.Limited = true
+// reserveEvent reserves space for one more traffic event. If the limit is reached, it marks the log
+// as limited and returns false.
+func (r *recorder) reserveEvent() bool {
+	if r.remainingEvents <= 0 {
+		r.Incomplete = true
 		return false
 	}
-	r.room--
+	r.remainingEvents--
 	return true
 }
 
-// begin writes down who takes part, and how things stand.
+// begin records the partitions, producers and consumers of the run, and the initial cluster state.
 func (r *recorder) begin(w *world) {
 	r.world = w
-	p := w.plan
-	told := *p.spec
-	told.Topics, told.Groups = p.given.Topics, p.given.Groups // retry topics are as internal ones
-	// A retry topic has the settings of the first topic of its group, and explanations name that topic.
+	p := w.topology
+	reportedSpec := *p.spec
+	reportedSpec.Topics, reportedSpec.Groups = p.originalSpec.Topics, p.originalSpec.Groups // retry topics are treated as internal topics
+	// A retry topic has the settings of its group's first topic, and explanations name that topic.
 	source := make([]*scenario.Topic, len(p.topics))
-	told.Producers = slices.Clone(told.Producers)
+	reportedSpec.Producers = slices.Clone(reportedSpec.Producers)
 	for i := range p.spec.Groups {
-		if g := &p.spec.Groups[i]; g.Writer == nil && writerOf(g) != nil {
-			retry := p.copiesTo(int32(i))
-			source[retry] = &told.Topics[g.Topics[0]]
-			told.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
+		if g := &p.spec.Groups[i]; g.Writer == nil && groupProducerSpec(g) != nil {
+			retry := p.forwardingTopic(int32(i))
+			source[retry] = &reportedSpec.Topics[g.Topics[0]]
+			reportedSpec.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
 		}
 	}
-	r.Spec, r.Replication = &told, w.number
-	r.BrokerCount, r.ControllerCount = int32(p.brokers), int32(p.servers-p.brokers)
+	r.Spec, r.Replication = &reportedSpec, w.replicationIndex
+	r.BrokerCount, r.ControllerCount = int32(p.brokerCount), int32(p.serverCount-p.brokerCount)
 	for i := range p.partitions {
 		topic := &p.topics[p.partitions[i].topic]
 		entry := eventlog.Partition{
-			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topic), Internal: topic.internal || p.partitions[i].topic >= len(p.given.Topics),
-			RetryOf: source[p.partitions[i].topic],
+			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topic), Internal: topic.internal || p.partitions[i].topic >= len(p.originalSpec.Topics),
+			RetrySourceTopic: source[p.partitions[i].topic],
 		}
-		for _, id := range w.cluster.assigned[i] {
+		for _, id := range w.cluster.assignments[i] {
 			entry.Replicas = append(entry.Replicas, int32(id)-1)
 		}
-		entry.Start = w.cluster.stateOf(kafka.PartitionID(i), &w.cluster.control.image[i])
+		entry.InitialState = w.cluster.eventLogState(kafka.PartitionID(i), &w.cluster.controlPlane.image[i])
 		r.Partitions = append(r.Partitions, entry)
 	}
 	for i := range p.producers {
 		x := &p.producers[i]
-		r.Producers = append(r.Producers, eventlog.Producer{Spec: int32(x.producer), Instance: int32(x.instance), OfMember: x.producer >= p.own})
+		r.Producers = append(r.Producers, eventlog.Producer{SpecIndex: int32(x.specIndex), Instance: int32(x.instance), IsForwarder: x.specIndex >= p.scenarioProducers})
 	}
 	for i := range p.members {
-		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].group), Number: int32(p.members[i].member)})
+		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].group), Number: int32(p.members[i].indexInGroup)})
 	}
-	r.seen = make([]int64, len(w.cluster.replicas))
-	r.beats = make([]sim.Time, p.brokers)
-	r.states = make([]groupMoment, len(p.groups))
-	r.Controllers = append(r.Controllers, eventlog.Controller{At: -prologue, Node: int32(w.cluster.control.active)})
+	r.recordedPositions = make([]int64, len(w.cluster.replicas))
+	r.lastHeartbeatAt = make([]sim.Time, p.brokerCount)
+	r.groupSnapshots = make([]groupSnapshot, len(p.groups))
+	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: -prologueDuration, Node: int32(w.cluster.controlPlane.active)})
 }
 
-// end writes down what the run has left: records, batches and stalls. The ends of
-// the records are there already, from the settling of the ledger.
-func (r *recorder) end() {
+// finish adds the batches, their records and the stalls to the event log at the end of the run. The
+// records' outcomes were already set when the ledger was settled.
+func (r *recorder) finish() {
 	r.End = sinceStart(r.world.engine.Now())
 	for i := range r.world.cluster.batches {
 		b := &r.world.cluster.batches[i]
 		r.Batches = append(r.Batches, eventlog.Batch{
-			First: int32(b.first), Count: b.count, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
-			Appended: int32(b.appended), Found: int32(b.found), Acked: b.fate == fateAcked, Retired: b.retired, Aborted: b.aborted,
-			TimedOut: b.timedOut, Transaction: b.txn,
+			FirstRecord: int32(b.firstRecord), Count: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
+			AppendCount: int32(b.appendCount), FinalLogCount: int32(b.finalLogCount), Acked: b.outcome == batchAcked, DeletedByRetention: b.deletedByRetention, Aborted: b.aborted,
+			TimedOut: b.txnTimedOut, TransactionEpoch: b.txnEpoch,
 		})
-		if b.fate == fateCommit {
+		if b.outcome == batchGroupRecord {
 			continue
 		}
 		index := int32(0)
-		for id := b.first; id >= 0; id = r.world.cluster.records[id].next {
+		for id := b.firstRecord; id >= 0; id = r.world.cluster.records[id].next {
 			r.Records[id].Batch, r.Records[id].Index = int32(i), index
 			index++
 		}
 	}
-	for i := range r.world.cluster.observed.partitions {
-		v := &r.world.cluster.observed.partitions[i]
+	for i := range r.world.cluster.metrics.partitions {
+		v := &r.world.cluster.metrics.partitions[i]
 		stall := eventlog.Stall{}
-		if v.stall > 0 {
-			stall = eventlog.Stall{From: sinceStart(v.stallFrom), To: sinceStart(v.stallFrom.Add(v.stall))}
+		if v.longestStall > 0 {
+			stall = eventlog.Stall{From: sinceStart(v.longestStallStart), To: sinceStart(v.longestStallStart.Add(v.longestStall))}
 		}
 		r.Stalls = append(r.Stalls, stall)
 	}
-	for i := range r.Records { // what waits outside of a buffer is in no batch
-		if rec := &r.Records[i]; rec.End == eventlog.Unsettled {
-			rec.End = eventlog.InFlight
+	for i := range r.Records { // records still waiting for buffer space are in no batch
+		if rec := &r.Records[i]; rec.Outcome == eventlog.Unsettled {
+			rec.Outcome = eventlog.InFlight
 		}
 	}
-	r.again()
+	r.markDuplicateReads()
 }
 
-// again finds which records were processed again. A poll's records are accounted for
-// when it ends, and another member may have processed them later and be done sooner.
-func (r *recorder) again() {
-	slices.SortStableFunc(r.Reads, func(a, b eventlog.Read) int { return cmp.Compare(a.At, b.At) })
+// markDuplicateReads sorts the reads by time and marks those that repeat an earlier read by the
+// same group. Sorting is needed because reads are recorded when their poll ends, and another
+// consumer may process a record later but finish its poll sooner.
+func (r *recorder) markDuplicateReads() {
+	slices.SortStableFunc(r.ProcessedRecords, func(a, b eventlog.ProcessedRecord) int { return cmp.Compare(a.At, b.At) })
 	done := make([]uint32, len(r.Records))
-	for i := range r.Reads {
-		x := &r.Reads[i]
-		bit := uint32(1) << r.world.plan.groups[r.Members[x.Member].Group].bit
-		// A record of a retry topic counts as a duplicate of its original, which has a read of its own.
-		isRetry := r.world.plan.partitions[x.Partition].topic >= len(r.world.plan.given.Topics)
-		x.Again = done[x.Record]&bit != 0 && !isRetry
+	for i := range r.ProcessedRecords {
+		x := &r.ProcessedRecords[i]
+		bit := uint32(1) << r.world.topology.groups[r.Members[x.Member].Group].bit
+		// A record of a retry topic counts as a duplicate of its original, which has a read of its
+		// own.
+		isRetry := r.world.topology.partitions[x.Partition].topic >= len(r.world.topology.originalSpec.Topics)
+		x.IsDuplicate = done[x.Record]&bit != 0 && !isRetry
 		done[x.Record] |= bit
 	}
 }
 
-// log writes down the batches that a leader has appended since the last look.
-func (r *recorder) log(now sim.Time, id replicaID) {
+// addAppends records the batches that a leader has appended since the previous call.
+func (r *recorder) addAppends(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
-	for at := max(r.seen[id], rep.log.first); at < rep.log.endPosition(); at++ {
-		e := rep.log.at(at)
-		if r.takes() {
+	for at := max(r.recordedPositions[id], rep.log.firstPosition); at < rep.log.endPosition(); at++ {
+		e := rep.log.entryAt(at)
+		if r.reserveEvent() {
 			r.Appends = append(r.Appends, eventlog.Append{
 				At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: int32(e.batch),
-				Epoch: int32(e.epoch), Base: int64(e.base),
+				Epoch: int32(e.leaderEpoch), BaseOffset: int64(e.baseOffset),
 			})
 		}
 	}
-	r.seen[id] = rep.log.endPosition()
+	r.recordedPositions[id] = rep.log.endPosition()
 }
 
-// role writes down that a replica leads or follows from now on.
-func (r *recorder) role(now sim.Time, id replicaID) {
+// addRoleChange records that a replica has become a leader or a follower.
+func (r *recorder) addRoleChange(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
-	r.seen[id] = rep.log.endPosition()
-	r.Roles = append(r.Roles, eventlog.Role{
-		At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Leads: rep.role == roleLeader,
-		Epoch: int32(rep.epoch), End: int64(rep.log.end),
+	r.recordedPositions[id] = rep.log.endPosition()
+	r.RoleChanges = append(r.RoleChanges, eventlog.RoleChange{
+		At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), IsLeader: rep.role == roleLeader,
+		Epoch: int32(rep.leaderEpoch), LogEndOffset: int64(rep.log.end),
 	})
 }
 
-// cut writes down that a log has lost the offsets from its end to end.
-func (r *recorder) cut(id replicaID, from, end kafka.Offset, why eventlog.CutKind) {
+// addTruncation records that a replica's log has lost the offsets in [from, end).
+func (r *recorder) addTruncation(id replicaID, from, end kafka.Offset, reason eventlog.TruncationReason) {
 	rep := &r.world.cluster.replicas[id]
 	if from >= end {
 		return
 	}
-	if why == eventlog.Truncated && !r.world.net.processes[rep.broker].up {
-		why = eventlog.Unsynced
+	if reason == eventlog.DivergedFromLeader && !r.world.net.processes[rep.broker].up {
+		reason = eventlog.UnsyncedDataLost
 	}
-	r.seen[id] = min(r.seen[id], rep.log.endPosition())
-	r.Cuts = append(r.Cuts, eventlog.Cut{
-		At: sinceStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), Why: why, From: int64(from), To: int64(end),
+	r.recordedPositions[id] = min(r.recordedPositions[id], rep.log.endPosition())
+	r.Truncations = append(r.Truncations, eventlog.Truncation{
+		At: sinceStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), Reason: reason, From: int64(from), To: int64(end),
 	})
 }
 
-// registration writes down a partition's committed change.
-func (r *recorder) registration(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
-	r.Elections = append(r.Elections, eventlog.Registration{
-		At: sinceStart(now), Partition: int32(change.Partition), Before: r.world.cluster.stateOf(change.Partition, before),
-		After: r.world.cluster.stateOf(change.Partition, &change.State), Kind: electionKind(change.Election),
+// addPartitionChange records a committed change of a partition's leader or ISR.
+func (r *recorder) addPartitionChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
+	r.PartitionChanges = append(r.PartitionChanges, eventlog.PartitionChange{
+		At: sinceStart(now), Partition: int32(change.Partition), Before: r.world.cluster.eventLogState(change.Partition, before),
+		After: r.world.cluster.eventLogState(change.Partition, &change.State), Kind: electionKind(change.Election),
 	})
 }
 
 func electionKind(k kafka.ElectionKind) eventlog.ElectionKind {
 	switch k {
 	case kafka.CleanElection:
-		return eventlog.Clean
+		return eventlog.CleanElection
 	case kafka.PreferredElection:
-		return eventlog.Preferred
+		return eventlog.PreferredElection
 	case kafka.UncleanElection:
-		return eventlog.Unclean
+		return eventlog.UncleanElection
 	case kafka.LastKnownLeaderElection:
 		return eventlog.LastKnownLeader
 	case kafka.NoElection:
@@ -226,44 +230,44 @@ func electionKind(k kafka.ElectionKind) eventlog.ElectionKind {
 	return eventlog.NoElection
 }
 
-// brokerChange writes down a committed record about a broker.
-func (r *recorder) brokerChange(now sim.Time, change *kafka.Change) {
-	var what eventlog.BrokerChangeKind
+// addBrokerChange records a committed metadata record about a broker.
+func (r *recorder) addBrokerChange(now sim.Time, change *kafka.Change) {
+	var kind eventlog.BrokerChangeKind
 	switch change.Kind {
 	case kafka.BrokerRegistered:
-		what = eventlog.Registered
+		kind = eventlog.Registered
 	case kafka.BrokerFenced:
-		what = eventlog.Fenced
+		kind = eventlog.Fenced
 	case kafka.BrokerUnfenced:
-		what = eventlog.Unfenced
+		kind = eventlog.Unfenced
 	case kafka.BrokerInControlledShutdown:
-		what = eventlog.InShutdown
+		kind = eventlog.InControlledShutdown
 	case kafka.PartitionChanged, kafka.MinISRChanged:
 		return
 	}
-	r.Brokers = append(r.Brokers, eventlog.BrokerChange{At: sinceStart(now), Broker: int32(change.Broker) - 1, What: what})
+	r.BrokerChanges = append(r.BrokerChanges, eventlog.BrokerChange{At: sinceStart(now), Broker: int32(change.Broker) - 1, Kind: kind})
 }
 
-// group writes down a coordinator's state if it is another one than before.
-func (r *recorder) group(now sim.Time, group int) {
-	machine := r.world.cluster.consumers.groups[group].machine
-	is := groupMoment{machine.State(), machine.Generation()}
-	if is == r.states[group] {
+// addGroupState records a group's state and generation if either has changed.
+func (r *recorder) addGroupState(now sim.Time, group int) {
+	machine := r.world.cluster.consumers.groups[group].stateMachine
+	current := groupSnapshot{machine.State(), machine.Generation()}
+	if current == r.groupSnapshots[group] {
 		return
 	}
-	r.states[group] = is
+	r.groupSnapshots[group] = current
 	r.Groups = append(r.Groups, eventlog.GroupState{
-		At: sinceStart(now), Group: int32(group), State: is.state.String(), Generation: int32(is.generation),
+		At: sinceStart(now), Group: int32(group), State: current.state.String(), Generation: int32(current.generation),
 	})
 }
 
-// polled writes down what a member's application is handed, a run of offsets of a
-// partition at a time.
-func (r *recorder) polled(now sim.Time, i memberID) {
+// addPolledRecords records the result of a consumer's poll, with one entry for each contiguous
+// offset range of a partition.
+func (r *recorder) addPolledRecords(now sim.Time, i memberID) {
 	m := &r.world.cluster.consumers.members[i]
 	var run eventlog.Poll
-	for k := range m.polled {
-		p := &m.polled[k]
+	for k := range m.polledRecords {
+		p := &m.polledRecords[k]
 		partition := int32(r.world.cluster.batches[p.batch].partition)
 		if run.To == int64(p.offset) && run.Partition == partition && run.From < run.To {
 			run.To++
@@ -276,89 +280,89 @@ func (r *recorder) polled(now sim.Time, i memberID) {
 }
 
 func (r *recorder) addPoll(run eventlog.Poll) {
-	if run.From < run.To && r.takes() {
+	if run.From < run.To && r.reserveEvent() {
 		r.Polls = append(r.Polls, run)
 	}
 }
 
-// read writes down a processed record.
-func (r *recorder) read(at sim.Time, i memberID, p *polledRecord) {
-	if !r.takes() {
+// addRead records that a consumer has processed a record.
+func (r *recorder) addRead(at sim.Time, i memberID, p *polledRecord) {
+	if !r.reserveEvent() {
 		return
 	}
-	r.Reads = append(r.Reads, eventlog.Read{
+	r.ProcessedRecords = append(r.ProcessedRecords, eventlog.ProcessedRecord{
 		At: sinceStart(at), Member: int32(i), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 	})
 }
 
-// failure writes down that the processing of a record fails once more.
-func (r *recorder) failure(now sim.Time, i memberID, p *polledRecord) {
-	key := failedRecord{r.world.cluster.consumers.members[i].group, p.record}
-	at, known := r.failed[key]
+// addFailure records one more failed attempt to process a record.
+func (r *recorder) addFailure(now sim.Time, i memberID, p *polledRecord) {
+	key := failureKey{r.world.cluster.consumers.members[i].group, p.record}
+	at, known := r.failureIndex[key]
 	if !known {
-		at = len(r.Failures)
-		r.failed[key] = at
-		r.Failures = append(r.Failures, eventlog.Failure{
+		at = len(r.ProcessingFailures)
+		r.failureIndex[key] = at
+		r.ProcessingFailures = append(r.ProcessingFailures, eventlog.ProcessingFailure{
 			First: sinceStart(now), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 		})
 	}
-	f := &r.Failures[at]
+	f := &r.ProcessingFailures[at]
 	f.Last, f.Member = sinceStart(now), int32(i)
-	f.Tries++
+	f.Attempts++
 }
 
-// commit writes down what became of a member's OffsetCommit at its coordinator.
-func (r *recorder) commit(at sim.Time, m *message, code groups.GroupError) {
+// addCommit records the result of a consumer's OffsetCommit at its coordinator.
+func (r *recorder) addCommit(at sim.Time, m *message, code groups.GroupError) {
 	i := r.world.memberOf(m.from)
 	group := r.world.cluster.consumers.members[i].group
-	words := ""
+	errorText := ""
 	if code != groups.NoGroupError {
-		words = code.String()
+		errorText = code.String()
 	}
 	for k := range m.parts {
-		if r.takes() {
+		if r.reserveEvent() {
 			r.Commits = append(r.Commits, eventlog.Commit{
-				At: sinceStart(at), Group: int32(group), Member: int32(i), Error: words,
-				Partition: int32(r.world.plan.groups[group].partitions[m.parts[k].flat].partition), Offset: int64(m.parts[k].from),
+				At: sinceStart(at), Group: int32(group), Member: int32(i), Error: errorText,
+				Partition: int32(r.world.topology.groups[group].partitions[m.parts[k].groupPartition].partition), Offset: int64(m.parts[k].from),
 			})
 		}
 	}
 }
 
-// position writes down where a member begins to read a partition.
-func (r *recorder) position(i memberID, o *ownedPartition, offset kafka.Offset, why eventlog.PositionKind) {
-	if why == eventlog.FromReset {
-		why = eventlog.FromLatest
+// addPosition records the offset at which a consumer starts to read a partition, and the reason.
+func (r *recorder) addPosition(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.PositionSource) {
+	if reason == eventlog.FromReset {
+		reason = eventlog.FromLatest
 		switch c := &r.world.cluster.consumers.members[i].config.Config; {
 		case c.ResetDuration > 0:
-			why = eventlog.FromDuration
+			reason = eventlog.FromDuration
 		case c.ResetEarliest:
-			why = eventlog.FromEarliest
+			reason = eventlog.FromEarliest
 		}
 	}
-	r.Positions = append(r.Positions, eventlog.Position{
-		At: sinceStart(r.world.engine.Now()), Member: int32(i), Partition: int32(o.partition), Offset: int64(offset), Why: why,
+	r.PositionChanges = append(r.PositionChanges, eventlog.PositionChange{
+		At: sinceStart(r.world.engine.Now()), Member: int32(i), Partition: int32(o.partition), Offset: int64(offset), Source: reason,
 	})
 }
 
-// drop writes down a record that ends outside of any batch.
-func (r *recorder) drop(i producerID, id recordID, why producer.Outcome) {
+// addDroppedRecord records a record that a producer dropped before it joined a batch.
+func (r *recorder) addDroppedRecord(i producerID, id recordID, reason producer.Outcome) {
 	rec := &r.Records[id]
-	switch why { //nolint:exhaustive // as noteDropped counts them
+	switch reason { //nolint:exhaustive // as noteDropped counts them
 	case producer.OutcomeCrashed:
-		rec.End = eventlog.LostClientCrash
+		rec.Outcome = eventlog.LostClientCrash
 	case producer.OutcomeTooLarge:
-		rec.End = eventlog.LostExpired
+		rec.Outcome = eventlog.LostExpired
 	default:
-		rec.End = eventlog.LostBuffer
+		rec.Outcome = eventlog.LostBuffer
 	}
-	held, bytes := r.world.cluster.producer[i].machine.Buffered()
+	held, bytes := r.world.cluster.producers[i].stateMachine.Buffered()
 	r.Drops = append(r.Drops, eventlog.Drop{
-		At: sinceStart(r.world.engine.Now()), Producer: int32(i), Record: int32(id), Why: outcomeOf(why), Held: int32(held), Bytes: int64(bytes),
+		At: sinceStart(r.world.engine.Now()), Producer: int32(i), Record: int32(id), Reason: outcomeOf(reason), BufferedRecords: int32(held), BufferedBytes: int64(bytes),
 	})
 }
 
-func outcomeOf(o producer.Outcome) eventlog.Outcome {
+func outcomeOf(o producer.Outcome) eventlog.ProduceOutcome {
 	switch o {
 	case producer.OutcomeAcked:
 		return eventlog.Acked
@@ -382,7 +386,7 @@ func outcomeOf(o producer.Outcome) eventlog.Outcome {
 	return 0
 }
 
-// errorName is Kafka's name of a broker's answer to a batch.
+// errorName returns Kafka's name for a produce error code, or "" for success.
 func errorName(e producer.ProduceError) string {
 	switch e {
 	case producer.ProduceOK:

@@ -11,204 +11,207 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A teller is what all parts tell the recorder. Each of these is a look at a pointer when there
-// is none, and is compiled into its caller. What writes something down is not
-// (go:noinline): the frames of the caller would grow with it.
-type teller struct{ recorder *recorder } // nil: nothing is written down
+// recorderHooks has the methods through which all parts of the world report events to the recorder.
+// Each hook is inlined, and costs only a nil check when there is no recorder. The recorder methods
+// behind the hooks are marked go:noinline, because they would otherwise enlarge the callers' stack
+// frames.
+type recorderHooks struct{ recorder *recorder } // nil if the run is not recorded
 
-// tellLog tells what a leader has appended.
-func (t teller) tellLog(now sim.Time, r replicaID) {
-	if t.recorder != nil {
-		t.recorder.log(now, r)
+// recordAppends logs the batches that a leader has just appended.
+func (h recorderHooks) recordAppends(now sim.Time, r replicaID) {
+	if h.recorder != nil {
+		h.recorder.addAppends(now, r)
 	}
 }
 
-// tellServices tells which services have no free thread.
-func (t teller) tellServices(now sim.Time) {
-	if t.recorder != nil && t.recorder.world.clients.services != nil {
-		t.recorder.jams(now)
+// recordServiceSaturation logs which services currently have no free thread.
+func (h recorderHooks) recordServiceSaturation(now sim.Time) {
+	if h.recorder != nil && h.recorder.world.clients.services != nil {
+		h.recorder.addServiceSaturation(now)
 	}
 }
 
-// tellGap tells, before a leader decides on a batch, that it knows nothing of the
-// batch's producer although that is not the producer's first one.
-func (t teller) tellGap(now sim.Time, rep *replica, p *part) {
-	if t.recorder != nil && p.pid >= 0 && p.sequence != 0 && rep.producers.Of(p.pid).Epoch() == replication.NoProducerEpoch {
-		t.recorder.gap(now, rep, p.batch)
+// recordSequenceGap logs that a leader has no state for a batch's producer although the batch is
+// not the producer's first. It must be called before the leader checks the sequence number.
+func (h recorderHooks) recordSequenceGap(now sim.Time, rep *replica, p *partitionData) {
+	if h.recorder != nil && p.pid >= 0 && p.sequence != 0 && rep.producers.GetOrCreate(p.pid).Epoch() == replication.NoProducerEpoch {
+		h.recorder.addSequenceGap(now, rep, p.batch)
 	}
 }
 
-// tellMark tells a leader's high watermark.
-func (t teller) tellMark(now sim.Time, rep *replica) {
-	if t.recorder != nil {
-		t.recorder.mark(now, rep)
+// recordHighWatermark logs a leader's current high watermark.
+func (h recorderHooks) recordHighWatermark(now sim.Time, rep *replica) {
+	if h.recorder != nil {
+		h.recorder.addHighWatermark(now, rep)
 	}
 }
 
-// tellRole tells that a replica leads or follows.
-func (t teller) tellRole(now sim.Time, r replicaID) {
-	if t.recorder != nil {
-		t.recorder.role(now, r)
+// recordRoleChange logs that a replica has become a leader or a follower.
+func (h recorderHooks) recordRoleChange(now sim.Time, r replicaID) {
+	if h.recorder != nil {
+		h.recorder.addRoleChange(now, r)
 	}
 }
 
-// tellCopy tells what a follower has appended, from an offset on.
-func (t teller) tellCopy(now sim.Time, rep *replica, from kafka.Offset) {
-	if t.recorder != nil {
-		t.recorder.copied(now, rep, from)
+// recordFollowerAppend logs the records that a follower has appended, starting at offset from.
+func (h recorderHooks) recordFollowerAppend(now sim.Time, rep *replica, from kafka.Offset) {
+	if h.recorder != nil {
+		h.recorder.addFollowerAppend(now, rep, from)
 	}
 }
 
-// tellCut tells that a log lost what it had up to end.
-func (t teller) tellCut(r replicaID, end kafka.Offset, why eventlog.CutKind) {
-	if t.recorder != nil {
-		t.recorder.cut(r, t.recorder.world.cluster.replicas[r].log.end, end, why)
+// recordTruncation logs that a replica's log, which used to end at offset end, was truncated.
+func (h recorderHooks) recordTruncation(r replicaID, end kafka.Offset, reason eventlog.TruncationReason) {
+	if h.recorder != nil {
+		h.recorder.addTruncation(r, h.recorder.world.cluster.replicas[r].log.end, end, reason)
 	}
 }
 
-// tellRemoval tells that retention deleted what a log had from an offset on.
-func (t teller) tellRemoval(rep *replica, from kafka.Offset) {
-	if t.recorder != nil {
-		t.recorder.removal(rep, from)
+// recordRetentionDelete logs that retention deleted the records between offset from and the new log
+// start.
+func (h recorderHooks) recordRetentionDelete(rep *replica, from kafka.Offset) {
+	if h.recorder != nil {
+		h.recorder.addRetentionDelete(rep, from)
 	}
 }
 
-// tellGenerated tells of an application's next record.
-func (t teller) tellGenerated(now sim.Time, i producerID) {
-	if t.recorder != nil {
-		t.recorder.generated(now, i)
+// recordGenerated logs that an application has generated a record.
+func (h recorderHooks) recordGenerated(now sim.Time, i producerID) {
+	if h.recorder != nil {
+		h.recorder.addGeneratedRecord(now, i)
 	}
 }
 
-// tellSend tells that a producer has sent a batch.
-func (t teller) tellSend(now sim.Time, i producerID, broker nodeID, b batchID) {
-	if t.recorder != nil {
-		t.recorder.sent(now, i, broker, b)
+// recordBatchSent logs that a producer has sent a batch to a broker.
+func (h recorderHooks) recordBatchSent(now sim.Time, i producerID, broker nodeID, b batchID) {
+	if h.recorder != nil {
+		h.recorder.addBatchSent(now, i, broker, b)
 	}
 }
 
-// tellAnswer tells what a producer has been answered.
-func (t teller) tellAnswer(now sim.Time, i producerID, broker nodeID, b batchID, code producer.ProduceError) {
-	if t.recorder != nil {
-		t.recorder.answered(now, i, broker, b, code)
+// recordProduceResponse logs a broker's response to a producer's batch.
+func (h recorderHooks) recordProduceResponse(now sim.Time, i producerID, broker nodeID, b batchID, code producer.ProduceError) {
+	if h.recorder != nil {
+		h.recorder.addProduceResponse(now, i, broker, b, code)
 	}
 }
 
-// tellBatchEnd tells how a batch ended for its producer.
-func (t teller) tellBatchEnd(now sim.Time, b batchID, why producer.Outcome) {
-	if t.recorder != nil {
-		t.recorder.batchEnd(now, b, why)
+// recordBatchOutcome logs how a batch ended from its producer's point of view.
+func (h recorderHooks) recordBatchOutcome(now sim.Time, b batchID, reason producer.Outcome) {
+	if h.recorder != nil {
+		h.recorder.addBatchOutcome(now, b, reason)
 	}
 }
 
-// tellDisconnect tells that a producer's connection is closed; silent: by itself.
-func (t teller) tellDisconnect(now sim.Time, i producerID, broker nodeID, silent bool) {
-	if t.recorder != nil {
-		t.recorder.disconnect(now, i, broker, silent)
+// recordDisconnect logs that a producer's connection has closed. silent is true if the producer
+// closed it, not the broker.
+func (h recorderHooks) recordDisconnect(now sim.Time, i producerID, broker nodeID, silent bool) {
+	if h.recorder != nil {
+		h.recorder.addDisconnect(now, i, broker, silent)
 	}
 }
 
-// tellThrottle tells that a broker holds a client back for its quota.
-func (t teller) tellThrottle(now sim.Time, quota string, throttle time.Duration) {
-	if t.recorder != nil && throttle > 0 {
-		t.recorder.Throttles = append(t.recorder.Throttles, eventlog.Throttle{At: sinceStart(now), For: throttle, Quota: quota})
+// recordThrottle logs that a broker has throttled a client for exceeding its quota.
+func (h recorderHooks) recordThrottle(now sim.Time, quota string, throttle time.Duration) {
+	if h.recorder != nil && throttle > 0 {
+		h.recorder.Throttles = append(h.recorder.Throttles, eventlog.Throttle{At: sinceStart(now), Duration: throttle, Quota: quota})
 	}
 }
 
-// tellDrop tells of a record that is lost outside of any batch.
-func (t teller) tellDrop(i producerID, id recordID, why producer.Outcome) {
-	if t.recorder != nil {
-		t.recorder.drop(i, id, why)
+// recordDrop logs that a producer dropped a record before it joined a batch.
+func (h recorderHooks) recordDrop(i producerID, id recordID, reason producer.Outcome) {
+	if h.recorder != nil {
+		h.recorder.addDroppedRecord(i, id, reason)
 	}
 }
 
-// tellEnd tells how a record ended.
-func (t teller) tellEnd(id recordID, end eventlog.End) {
-	if t.recorder != nil {
-		t.recorder.Records[id].End = end
+// recordOutcome logs the final outcome of a record.
+func (h recorderHooks) recordOutcome(id recordID, end eventlog.RecordOutcome) {
+	if h.recorder != nil {
+		h.recorder.Records[id].Outcome = end
 	}
 }
 
-// tellFetch tells what a member has got of a partition.
-func (t teller) tellFetch(now sim.Time, i memberID, broker nodeID, p *part) {
-	if t.recorder != nil {
-		t.recorder.fetched(now, i, broker, p)
+// recordFetch logs the offset range that a consumer has fetched from a partition.
+func (h recorderHooks) recordFetch(now sim.Time, i memberID, broker nodeID, p *partitionData) {
+	if h.recorder != nil {
+		h.recorder.addFetch(now, i, broker, p)
 	}
 }
 
-// tellPoll tells what a member's application is handed.
-func (t teller) tellPoll(now sim.Time, i memberID) {
-	if t.recorder != nil {
-		t.recorder.polled(now, i)
+// recordPoll logs the records that poll has returned to a consumer's application.
+func (h recorderHooks) recordPoll(now sim.Time, i memberID) {
+	if h.recorder != nil {
+		h.recorder.addPolledRecords(now, i)
 	}
 }
 
-// tellPollEnd tells that a member's application is done with it.
-func (t teller) tellPollEnd(now sim.Time, i memberID) {
-	if t.recorder != nil {
-		t.recorder.pollEnd(now, i)
+// recordPollEnd logs that a consumer's application has finished processing a poll.
+func (h recorderHooks) recordPollEnd(now sim.Time, i memberID) {
+	if h.recorder != nil {
+		h.recorder.addPollEnd(now, i)
 	}
 }
 
-// tellFailure tells that the processing of a record fails.
-func (t teller) tellFailure(now sim.Time, i memberID, r *polledRecord) {
-	if t.recorder != nil {
-		t.recorder.failure(now, i, r)
+// recordProcessingFailure logs a failed attempt to process a record.
+func (h recorderHooks) recordProcessingFailure(now sim.Time, i memberID, r *polledRecord) {
+	if h.recorder != nil {
+		h.recorder.addFailure(now, i, r)
 	}
 }
 
-// tellRead tells of a processed record.
-func (t teller) tellRead(at sim.Time, i memberID, p *polledRecord) {
-	if t.recorder != nil {
-		t.recorder.read(at, i, p)
+// recordProcessed logs that a consumer has processed a record.
+func (h recorderHooks) recordProcessed(at sim.Time, i memberID, p *polledRecord) {
+	if h.recorder != nil {
+		h.recorder.addRead(at, i, p)
 	}
 }
 
-// tellCommit tells what became of an OffsetCommit.
-func (t teller) tellCommit(at sim.Time, m *message, code groups.GroupError) {
-	if t.recorder != nil {
-		t.recorder.commit(at, m, code)
+// recordCommit logs the result of an OffsetCommit request.
+func (h recorderHooks) recordCommit(at sim.Time, m *message, code groups.GroupError) {
+	if h.recorder != nil {
+		h.recorder.addCommit(at, m, code)
 	}
 }
 
-// tellPosition tells where a member begins to read a partition.
-func (t teller) tellPosition(i memberID, o *ownedPartition, offset kafka.Offset, why eventlog.PositionKind) {
-	if t.recorder != nil {
-		t.recorder.position(i, o, offset, why)
+// recordPosition logs the offset at which a consumer starts to read a partition.
+func (h recorderHooks) recordPosition(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.PositionSource) {
+	if h.recorder != nil {
+		h.recorder.addPosition(i, o, offset, reason)
 	}
 }
 
-// tellOwner tells that a member gets a partition, or gives it up.
-func (t teller) tellOwner(now sim.Time, i memberID, p kafka.PartitionID, owns bool) {
-	if t.recorder != nil {
-		t.recorder.owner(now, i, p, owns)
+// recordOwnership logs that a consumer has gained or lost a partition.
+func (h recorderHooks) recordOwnership(now sim.Time, i memberID, p kafka.PartitionID, owns bool) {
+	if h.recorder != nil {
+		h.recorder.addOwnership(now, i, p, owns)
 	}
 }
 
-// tellGroup tells the state of a group's coordinator.
-func (t teller) tellGroup(now sim.Time, group int) {
-	if t.recorder != nil {
-		t.recorder.group(now, group)
+// recordGroupState logs the state of a consumer group at its coordinator.
+func (h recorderHooks) recordGroupState(now sim.Time, group int) {
+	if h.recorder != nil {
+		h.recorder.addGroupState(now, group)
 	}
 }
 
-// tellFault tells that a fault begins or ends at a node.
-func (t teller) tellFault(now sim.Time, index int32, node nodeID, begin bool) {
-	if t.recorder != nil {
-		t.recorder.fault(now, index, node, begin)
+// recordFault logs that a fault begins or ends on a node.
+func (h recorderHooks) recordFault(now sim.Time, index int32, node nodeID, begin bool) {
+	if h.recorder != nil {
+		h.recorder.addFault(now, index, node, begin)
 	}
 }
 
-// tellLinkFault records the start of a network fault and the nodes on its two sides.
-func (t teller) tellLinkFault(now sim.Time, index int32, sides [2]linkSide) {
-	if t.recorder == nil {
+// recordLinkFault logs the start of a network fault and the nodes on its two sides.
+func (h recorderHooks) recordLinkFault(now sim.Time, index int32, sides [2]linkSide) {
+	if h.recorder == nil {
 		return
 	}
-	t.tellFault(now, index, nodeID(eventlog.Nobody), true)
-	f := &t.recorder.Faults[len(t.recorder.Faults)-1]
+	h.recordFault(now, index, nodeID(eventlog.None), true)
+	f := &h.recorder.Faults[len(h.recorder.Faults)-1]
 	for s := range sides {
 		if sides[s].allClients {
-			f.Sides[s] = append(f.Sides[s], eventlog.Clients)
+			f.Sides[s] = append(f.Sides[s], eventlog.AllClients)
 		}
 		for _, node := range sides[s].nodes {
 			f.Sides[s] = append(f.Sides[s], int32(node))
@@ -216,52 +219,52 @@ func (t teller) tellLinkFault(now sim.Time, index int32, sides [2]linkSide) {
 	}
 }
 
-// tellLife tells of a process.
-func (t teller) tellLife(now sim.Time, node nodeID, what eventlog.LifeKind) {
-	if t.recorder != nil {
-		t.recorder.life(now, node, what)
+// recordProcessEvent logs a lifecycle event of a process, such as a start, crash or pause.
+func (h recorderHooks) recordProcessEvent(now sim.Time, node nodeID, kind eventlog.ProcessEventKind) {
+	if h.recorder != nil {
+		h.recorder.addProcessEvent(now, node, kind)
 	}
 }
 
-// tellBeat tells that the active controller has heard of a broker.
-func (t teller) tellBeat(now sim.Time, b nodeID) {
-	if t.recorder != nil {
-		t.recorder.beats[b] = now
+// recordHeartbeat stores the time at which the active controller received a broker's heartbeat.
+func (h recorderHooks) recordHeartbeat(now sim.Time, b nodeID) {
+	if h.recorder != nil {
+		h.recorder.lastHeartbeatAt[b] = now
 	}
 }
 
-// tellFenced tells that the controller has found a broker silent for too long.
-func (t teller) tellFenced(now sim.Time, id kafka.BrokerID) {
-	if t.recorder != nil {
-		t.recorder.fenced(now, id)
+// recordFencing logs that the controller has fenced a broker whose session timed out.
+func (h recorderHooks) recordFencing(now sim.Time, id kafka.BrokerID) {
+	if h.recorder != nil {
+		h.recorder.addFencing(now, id)
 	}
 }
 
-// tellController tells who is the active controller from now on.
-func (t teller) tellController(now sim.Time) {
-	r := t.recorder
+// recordActiveController logs the active controller if it has changed.
+func (h recorderHooks) recordActiveController(now sim.Time) {
+	r := h.recorder
 	if r == nil {
 		return
 	}
-	active := int32(r.world.cluster.control.active)
-	if r.Controllers[len(r.Controllers)-1].Node == active {
+	active := int32(r.world.cluster.controlPlane.active)
+	if r.ControllerChanges[len(r.ControllerChanges)-1].Node == active {
 		return
 	}
 	if active >= 0 {
-		for b := range r.beats {
-			r.beats[b] = now // each gets a session
+		for b := range r.lastHeartbeatAt {
+			r.lastHeartbeatAt[b] = now // a new controller starts a fresh session for every broker
 		}
 	}
-	r.Controllers = append(r.Controllers, eventlog.Controller{At: sinceStart(now), Node: active})
+	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: sinceStart(now), Node: active})
 }
 
-// tellChange tells of a committed record of the metadata log.
-func (t teller) tellChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
+// recordMetadataChange logs a committed record of the metadata log.
+func (h recorderHooks) recordMetadataChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
 	switch {
-	case t.recorder == nil:
+	case h.recorder == nil:
 	case change.Kind == kafka.PartitionChanged:
-		t.recorder.registration(now, change, before)
+		h.recorder.addPartitionChange(now, change, before)
 	default:
-		t.recorder.brokerChange(now, change)
+		h.recorder.addBrokerChange(now, change)
 	}
 }

@@ -11,94 +11,94 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// followed runs a replication with and without a recorder and returns both results
-// and the story.
-func followed(t *testing.T, spec *scenario.Spec, number int) (plain, told result.Replication, s *eventlog.Story) {
+// runWithAndWithoutRecorder runs a replication twice, and returns the plain result, the recorded
+// result and the event log.
+func runWithAndWithoutRecorder(t *testing.T, spec *scenario.Spec, number int) (plain, recorded result.Replication, s *eventlog.Log) {
 	t.Helper()
-	plane, err := New(spec)
+	model, err := New(spec)
 	if err != nil {
 		t.Fatal(err)
 	}
-	runner := plane.NewRunner()
-	told, s, err = runner.Follow(t.Context(), number)
+	runner := model.NewRunner()
+	recorded, s, err = runner.Record(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain, err = runner.Run(t.Context(), number) // with the memory of the other
+	plain, err = runner.Run(t.Context(), number) // reuses the first run's memory
 	if err != nil {
 		t.Fatal(err)
 	}
-	return plain, told, s
+	return plain, recorded, s
 }
 
-// TestARecorderChangesNothing: a replication that is written down has the same events
-// and the same result as one that is not, in scenarios with every kind of client and
-// fault; and what was written down agrees with the ledger.
-func TestARecorderChangesNothing(t *testing.T) {
+// TestRecordingDoesNotChangeResults checks that a recorded replication has the same events and
+// results as an unrecorded one, for every kind of client and fault, and that its event log agrees
+// with the ledger.
+func TestRecordingDoesNotChangeResults(t *testing.T) {
 	var specs []*scenario.Spec
 	names := []string{"unclean-election-elr-off", "leader-crash-acks-1", "leader-pause-15s", "consumer-crash-eager"}
-	for _, name := range names[:effort.Choose(1, 3, len(names))] {
+	for _, name := range names[:effort.ByTestMode(1, 3, len(names))] {
 		e, found := scenarios.ByName(name)
 		if !found {
 			t.Fatalf("no scenario %s", name)
 		}
-		specs = append(specs, parse(t, string(e.Source)))
+		specs = append(specs, mustParse(t, string(e.Source)))
 	}
-	for seed := uint64(1); seed <= effort.Choose[uint64](0, 3, 100); seed++ {
+	for seed := uint64(1); seed <= effort.ByTestMode[uint64](0, 3, 100); seed++ {
 		text, _ := swarmScenario(seed)
-		specs = append(specs, parse(t, text))
+		specs = append(specs, mustParse(t, text))
 	}
 	for _, spec := range specs {
 		t.Run(spec.Name, func(t *testing.T) {
 			t.Parallel()
-			plain, told, s := followed(t, spec, 0)
-			if plain.Fingerprint != told.Fingerprint {
-				t.Errorf("fingerprints %x and %x", plain.Fingerprint, told.Fingerprint)
+			plain, recorded, s := runWithAndWithoutRecorder(t, spec, 0)
+			if plain.Fingerprint != recorded.Fingerprint {
+				t.Errorf("fingerprints %x and %x", plain.Fingerprint, recorded.Fingerprint)
 			}
-			if a, b := sheetText(plain), sheetText(told); !slices.Equal(a, b) {
+			if a, b := resultLines(plain), resultLines(recorded); !slices.Equal(a, b) {
 				t.Error("the results differ")
 			}
-			checkStory(t, told, s)
+			checkEventLog(t, recorded, s)
 		})
 	}
 }
 
-// checkStory compares a story with the counts of its replication.
-func checkStory(t *testing.T, rep result.Replication, s *eventlog.Story) {
+// checkEventLog compares an event log with the metrics of its replication.
+func checkEventLog(t *testing.T, rep result.Replication, s *eventlog.Log) {
 	t.Helper()
-	o := outcome{t, rep}
-	ends := map[eventlog.End]int{}
+	o := runResult{t, rep}
+	ends := map[eventlog.RecordOutcome]int{}
 	for i := range s.Records {
 		// The ledger counts a record once, and not again for each copy that a consumer writes.
-		if r := &s.Records[i]; !s.Producers[r.Producer].OfMember {
-			ends[r.End]++
+		if r := &s.Records[i]; !s.Producers[r.Producer].IsForwarder {
+			ends[r.Outcome]++
 		}
 	}
-	for _, e := range append(eventlog.Losses(), eventlog.Delivered, eventlog.InFlight) {
+	for _, e := range append(eventlog.LossOutcomes(), eventlog.Delivered, eventlog.InFlight) {
 		if want := int(o.value(e.Metric())); ends[e] != want {
 			t.Errorf("the story has %d records that ended as %s, the ledger %d", ends[e], e.Metric(), want)
 		}
 	}
-	again := 0
-	for i := range s.Reads {
-		if s.Reads[i].Again {
-			again++
+	duplicates := 0
+	for i := range s.ProcessedRecords {
+		if s.ProcessedRecords[i].IsDuplicate {
+			duplicates++
 		}
 	}
-	if want := int(o.value("records.duplicated.consumed")); again != want {
-		t.Errorf("the story has %d records processed again, the ledger %d", again, want)
+	if want := int(o.value("records.duplicated.consumed")); duplicates != want {
+		t.Errorf("the story has %d records processed again, the ledger %d", duplicates, want)
 	}
 	fences, want := len(s.Fencings), int(o.value("fencings"))
 	if fences != want {
 		t.Errorf("the story has %d fencings, the result %d", fences, want)
 	}
 	clean, unclean := 0, 0
-	for i := range s.Elections {
-		if e := &s.Elections[i]; !s.Partitions[e.Partition].Internal {
+	for i := range s.PartitionChanges {
+		if e := &s.PartitionChanges[i]; !s.Partitions[e.Partition].Internal {
 			switch e.Kind {
-			case eventlog.Clean, eventlog.Preferred:
+			case eventlog.CleanElection, eventlog.PreferredElection:
 				clean++
-			case eventlog.Unclean, eventlog.LastKnownLeader:
+			case eventlog.UncleanElection, eventlog.LastKnownLeader:
 				unclean++
 			case eventlog.NoElection:
 			}
@@ -111,16 +111,17 @@ func checkStory(t *testing.T, rep result.Replication, s *eventlog.Story) {
 	checkAppends(t, s)
 }
 
-// checkAppends: each batch that a leader appended is written down as often.
-func checkAppends(t *testing.T, s *eventlog.Story) {
+// checkAppends checks that the event log has one entry for each time that a leader appended a
+// batch.
+func checkAppends(t *testing.T, s *eventlog.Log) {
 	t.Helper()
 	appends := make([]int32, len(s.Batches))
 	for i := range s.Appends {
 		appends[s.Appends[i].Batch]++
 	}
 	for i := range s.Batches {
-		if b := &s.Batches[i]; b.First >= 0 && appends[i] != b.Appended {
-			t.Errorf("batch %d was appended %d times, and %d are written down", i, b.Appended, appends[i])
+		if b := &s.Batches[i]; b.FirstRecord >= 0 && appends[i] != b.AppendCount {
+			t.Errorf("batch %d was appended %d times, and %d are written down", i, b.AppendCount, appends[i])
 		}
 	}
 }

@@ -10,72 +10,72 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// A Plane runs replications of one scenario. It is read only and may be shared.
-type Plane struct{ shared *shared }
+// A Model is a scenario prepared for simulation with the batch model. It is read-only and safe for
+// concurrent use.
+type Model struct{ prepared *preparedScenario }
 
-// New prepares a scenario. It returns an error, in words for the user, if the
-// scenario needs what the batch plane does not have.
-func New(spec *scenario.Spec) (*Plane, error) {
-	s, err := newShared(spec)
+// New prepares a scenario for simulation. It returns a user-facing error if the scenario uses a
+// feature that the batch model does not support.
+func New(spec *scenario.Spec) (*Model, error) {
+	s, err := prepareScenario(spec)
 	if err != nil {
 		return nil, err
 	}
-	return &Plane{s}, nil
+	return &Model{s}, nil
 }
 
-// Grid is the time grid of the replications' series.
-func (p *Plane) Grid() result.Grid {
-	return result.Grid{Step: p.shared.grid.step, Count: p.shared.grid.count}
+// Grid returns the time grid of the time series that the replications produce.
+func (p *Model) Grid() result.Grid {
+	return result.Grid{Step: p.prepared.grid.step, Count: p.prepared.grid.maxPoints}
 }
 
-// A Runner runs replications one after the other and reuses its memory. Use one
-// a goroutine.
+// A Runner runs replications sequentially and reuses memory between them. It is not safe for
+// concurrent use, so each goroutine needs its own.
 type Runner struct {
-	plane *Plane
+	model *Model
 	world world
-	// Who takes down more than a run's result holds; nil: nobody.
-	meter   *partitionMeter
-	stages  *stageMeter
-	scraper *scraper
+	// Optional meters that collect more detail than the result contains. Each is nil when unused.
+	partitionMeter *partitionMeter
+	inFlightMeter  *inFlightMeter
+	scraper        *scraper
 }
 
-// NewRunner returns a runner of p's scenario.
-func (p *Plane) NewRunner() *Runner { return &Runner{plane: p} }
+// NewRunner returns a Runner for the model's scenario.
+func (p *Model) NewRunner() *Runner { return &Runner{model: p} }
 
-// SwitchTo makes r a runner of p's scenario, with the memory that it has.
-func (r *Runner) SwitchTo(p *Plane) { r.plane = p }
+// SwitchTo makes r simulate the scenario of p from now on, reusing the memory that r has allocated.
+func (r *Runner) SwitchTo(p *Model) { r.model = p }
 
-// checkEvery is how many events pass between two looks at the context. In a large
-// cluster one of them may take milliseconds.
-const checkEvery = 1 << 6
+// eventsPerContextCheck is the number of events between two checks for cancellation. It is small
+// because one event can take milliseconds in a large cluster.
+const eventsPerContextCheck = 1 << 6
 
-// Run runs replication number (from 0) to its end. It returns ctx's error if that
-// ends first, and a *Violation if the model broke one of its invariants or
-// panicked.
-func (r *Runner) Run(ctx context.Context, number int) (out result.Replication, err error) {
-	return r.run(ctx, number, nil)
+// Run simulates the replication with the given zero-based index. It returns the context's error if
+// ctx is canceled first, and an *InvariantError if the model violates an invariant or panics.
+func (r *Runner) Run(ctx context.Context, index int) (out result.Replication, err error) {
+	return r.run(ctx, index, nil)
 }
 
-// run is Run with somebody who writes down what happens, or nil.
-func (r *Runner) run(ctx context.Context, number int, rec *recorder) (out result.Replication, err error) {
+// run implements Run. If rec is not nil, it receives the event log.
+func (r *Runner) run(ctx context.Context, index int, rec *recorder) (out result.Replication, err error) {
 	w := &r.world
 	defer func() {
 		if p := recover(); p != nil {
 			w.failure = nil
-			w.violate("panic: %v", bug.FromPanic(p))
+			w.failInvariant("panic: %v", bug.FromPanic(p))
 			out, err = result.Replication{}, w.failure
-			*r = Runner{plane: r.plane} // what is left of the world is not to be used
+			*r = Runner{model: r.model} // discard the world, which may be inconsistent
 		}
 	}()
-	w.reset(r.plane.shared, number)
-	w.meter, w.stages, w.scraper = r.meter, r.stages, r.scraper
+	w.reset(r.model.prepared, index)
+	w.partitionMeter, w.inFlightMeter, w.scraper = r.partitionMeter, r.inFlightMeter, r.scraper
 	w.scraper.begin(w)
 	if rec != nil {
 		rec.begin(w)
 		w.recorder = rec
 	}
 	for !w.done {
-		for range checkEvery {
+		for range eventsPerContextCheck {
 			if w.done || !w.step() {
 				break
 			}
@@ -89,68 +89,70 @@ func (r *Runner) run(ctx context.Context, number int, rec *recorder) (out result
 		return result.Replication{}, w.failure
 	}
 	out = result.Replication{
-		Index: number, Fingerprint: w.engine.Fingerprint(), Observations: w.observations(),
-		Series: w.cluster.observed.series.lines, Warnings: w.warnings,
-		Decisions: decisions(r.plane.shared.plan.spec, w.cluster.consumers.scaling), Operator: w.injector.operatorLog(),
+		Index: index, Fingerprint: w.engine.Fingerprint(), Observations: w.observations(),
+		Series: w.cluster.metrics.series.lines, Warnings: w.warnings,
+		Decisions: scalingDecisions(r.model.prepared.plan.spec, w.cluster.consumers.scaling), Operator: w.injector.operatorLog(),
 	}
-	out.Warnings = append(out.Warnings, result.Stuck(out.Decisions, w.engine.Now().Sub(0)-prologue)...)
-	if err := result.Conserved(out); err != nil {
-		w.violate("%v", err)
+	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
+	if err := result.CheckConservation(out); err != nil {
+		w.failInvariant("%v", err)
 		return result.Replication{}, w.failure
 	}
-	if w.failure != nil { // found while the ledger was closed
+	if w.failure != nil { // a violation found while closing the ledger
 		return result.Replication{}, w.failure
 	}
 	return out, nil
 }
 
-// Events is how many events the last replication had.
-func (r *Runner) Events() uint64 { return r.world.engine.Fired() }
+// EventCount returns the number of events in the most recent replication.
+func (r *Runner) EventCount() uint64 { return r.world.engine.Fired() }
 
-// step lets the next event happen; false when there is none.
+// step dispatches the next event. It returns false if no events remain.
 func (w *world) step() bool {
-	e, some := w.engine.Next()
-	if !some {
+	e, ok := w.engine.Next()
+	if !ok {
 		w.done = true
 		return false
 	}
-	w.recent.add(e)
+	w.recentEvents.add(e)
 	w.dispatch(e)
 	return true
 }
 
-// closePauses counts the rebalance pauses of partitions that still have records to read, and no consumer, at the end of a run.
-func (w *world) closePauses(now sim.Time) {
+// closeRebalancePauses counts, at the end of a run, the rebalance pauses of partitions that still
+// have unread records but no consumer.
+func (w *world) closeRebalancePauses(now sim.Time) {
 	for i := range w.cluster.consumers.groups {
 		g := &w.cluster.consumers.groups[i]
 		for flat, since := range g.stoppedAt {
-			if since != sim.Never && w.cluster.processedUpTo(g, int32(flat)) < w.willCommit(w.plan.groups[i].partitions[flat].partition) {
-				w.cluster.noteRebalancePause(i, flatID(flat), since, now)
+			if since != sim.Never && w.cluster.processedOffset(g, int32(flat)) < w.eventualHighWatermark(w.topology.groups[i].partitions[flat].partition) {
+				w.cluster.trackRebalancePause(i, groupPartitionID(flat), since, now)
 			}
 		}
 	}
 }
 
-// finish closes what is open at the end of a run.
+// finish closes all open measurement intervals at the end of a run and performs the final invariant
+// checks.
 func (w *world) finish() {
 	now := w.engine.Now()
-	w.injector.noteUnfinished()
-	for p := range w.cluster.observed.partitions {
-		v := &w.cluster.observed.partitions[p]
-		if v.waiting > 0 {
-			w.meter.unanswered(kafka.PartitionID(p), v.gapFrom)
-			w.cluster.closeGap(now, v)
+	w.injector.warnOfUnfinishedRestarts()
+	for p := range w.cluster.metrics.partitions {
+		v := &w.cluster.metrics.partitions[p]
+		if v.unackedRecords > 0 {
+			w.partitionMeter.setWaitingSince(kafka.PartitionID(p), v.ackGapStart)
+			w.cluster.closeAckGap(now, v)
 		}
-		w.cluster.reassess(now, kafka.PartitionID(p))
+		w.cluster.updateAvailability(now, kafka.PartitionID(p))
 	}
 	for i := range w.cluster.consumers.members {
 		if m := &w.cluster.consumers.members[i]; m.processing && !m.down {
-			w.clients.deliver(now, memberID(i))
+			w.clients.settlePolledRecords(now, memberID(i))
 		}
 	}
-	w.closePauses(now)
-	w.checkWorld()
+	w.closeRebalancePauses(now)
+	w.checkInvariants()
 	if w.failure == nil {
-		w.checkEnd()
+		w.checkFinalState()
 	}
 }

@@ -8,26 +8,27 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// TestARunnerTakesNothingAlongButMemory: which runner a price gets is chance, so that its result must be
-// that of a new one, and stay so while the runner goes on to larger and smaller scenarios.
-func TestARunnerTakesNothingAlongButMemory(t *testing.T) {
-	effort.Slow(t)
+// TestReusedRunnerMatchesFreshRunner checks that a Runner carries no state from one scenario to the
+// next. Incident samples run on whichever Runner is free, so a result must equal that of a new
+// Runner, and must not change when the Runner is reused for larger or smaller scenarios.
+func TestReusedRunnerMatchesFreshRunner(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	small := frozenLeader()
+	small := mixedBrokerFaultsScenario()
 	small.topics = "  - {name: events, partitions: 2, replication_factor: 2}\n"
-	var used Runner
+	var reused Runner
 	var got, want []result.Replication
-	for _, a := range []act{small, frozenLeader(), small} {
-		s := a.set(t)
-		used.SwitchTo(s.runner.plane)
-		out, err := used.Run(t.Context(), len(got))
+	for _, a := range []testScenario{small, mixedBrokerFaultsScenario(), small} {
+		s := a.newRunner(t)
+		reused.SwitchTo(s.runner.model)
+		out, err := reused.Run(t.Context(), len(got))
 		if err != nil {
 			t.Fatal(err)
 		}
 		got, want = append(got, out), append(want, s.run(len(want)).rep)
 	}
 	for i := range got {
-		if got[i].Fingerprint != want[i].Fingerprint || !slices.Equal(sheetText(got[i]), sheetText(want[i])) {
+		if got[i].Fingerprint != want[i].Fingerprint || !slices.Equal(resultLines(got[i]), resultLines(want[i])) {
 			t.Errorf("scenario %d has another result with a used runner than with a new one", i+1)
 		}
 	}

@@ -12,265 +12,266 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A nodeID is a process: of a broker, a controller or a client. Most events happen to one.
+// A nodeID identifies a broker, controller or client process. Most events are addressed to a node.
 type nodeID = sim.Entity
 
-// Indices into the world's slices.
+// These ID types are indexes into the slices that hold a replication's state.
 type (
-	memberID   int32 // members of groups
-	producerID int32 // producer instances
-	replicaID  int32
-	fetcherID  int32
-	recordID   int32
-	connID     int32 // connections
-	callID     int32 // what a request to a coordinator and its answer say
+	memberID    int32 // a consumer group member
+	producerID  int32 // a producer instance
+	replicaID   int32
+	fetcherID   int32
+	recordID    int32
+	connID      int32 // a client connection
+	groupCallID int32 // the payload of a group coordinator request and its response
 )
 
-// A flatID is a partition in a group's flat list of those that it reads, as package groups numbers it.
-type flatID = int32
+// A groupPartitionID is an index into the list of all partitions that a group consumes. It matches
+// the numbering in package groups.
+type groupPartitionID = int32
 
-// An incarnation is the how manieth process of a node it is.
+// An incarnation numbers the successive processes of a node. It increases with every restart.
 type incarnation int32
 
-// batchID is the index of a batch in the world's list; batches are never
-// forgotten, since the ledger asks for each at the end.
+// A batchID is an index into cluster.batches. Batches are never freed, because the ledger examines
+// all of them at the end of the run.
 type batchID int32
 
-// noBatch is no batch.
+// noBatch is the batchID that refers to no batch.
 const noBatch batchID = -1
 
-// A record is one record of an application.
+// A record is one application record.
 type record struct {
-	at   sim.Time // intended send time
-	next recordID // next record of its batch; -1: the last
-	done uint32   // groups that processed it, by groupPlan.bit
+	createdAt   sim.Time // intended send time
+	next        recordID // next record in the same batch, or -1
+	processedBy uint32   // bit mask of the groups that processed the record (groupInfo.bit)
 }
 
-// A batchFate is how a batch ended for its producer.
-type batchFate uint8
+// A batchOutcome is the result of a batch as seen by its producer.
+type batchOutcome uint8
 
 const (
-	fateOpen    batchFate = iota // in the client: buffered or in flight
-	fateAcked                    // reported a success; acks=0: handed to the network
-	fateFailed                   // reported failed
-	fateCrashed                  // the producer died first
-	fateCommit                   // not a producer's: a group's commit or group metadata
+	batchPending         batchOutcome = iota // still buffered in the producer or in flight
+	batchAcked                               // acknowledged; with acks=0, handed to the network
+	batchFailed                              // reported to the application as failed
+	batchProducerCrashed                     // the producer crashed before the batch completed
+	batchGroupRecord                         // an offset commit or group metadata, written by a coordinator
 )
 
-// prologue is simulated before the scenario's time 0: brokers beat, controllers
-// check, clients connect and groups form, without load. It is long enough for a
-// group's start at any phase, its initial rebalance delay and a cooperative
-// follow-up.
-const prologue = 10 * time.Second
+// prologueDuration is the time simulated without load before the scenario's time 0, during which
+// brokers send heartbeats, controllers run their checks, clients connect and groups form. It covers
+// a group's start at any phase, its initial rebalance delay and a cooperative follow-up rebalance.
+const prologueDuration = 10 * time.Second
 
-// A batchState is one batch: its records and its fate.
+// A batchState holds the records, the append history and the outcome of one record batch.
 type batchState struct {
-	first     recordID
-	last      int32
-	count     int32
-	bytes     int32
-	producer  producerID // instance; of a commit: the group
-	partition kafka.PartitionID
-	commit    int32 // index of the commit's content, or -1
-	fate      batchFate
-	appended  uint8    // times that a leader appended it, at most 255
-	found     uint8    // times that it stands in the final log
-	retired   bool     // removed by retention
-	aborted   bool     // its transaction was
-	timedOut  bool     // its transaction was aborted while the producer was still running
-	txn       int32    // the producer epoch of the transaction in which it was sent
-	at        sim.Time // of its first append
-	again     sim.Time // of its latest append
-	sequence  int32
-	epoch     int16
-	pid       int64
+	firstRecord        recordID
+	lastRecord         int32
+	recordCount        int32
+	bytes              int32
+	producer           producerID // producer instance; -1 for a batch written by a group coordinator
+	partition          kafka.PartitionID
+	commitIndex        int32 // index into the list of offset commits, or -1
+	outcome            batchOutcome
+	appendCount        uint8    // number of times a leader appended the batch, capped at 255
+	finalLogCount      uint8    // number of times the batch appears in the final log
+	deletedByRetention bool     // a replica deleted the batch from the front of its log
+	aborted            bool     // the batch's transaction was aborted
+	txnTimedOut        bool     // the transaction was aborted while the producer was still running
+	txnEpoch           int32    // producer epoch of the transaction in which the batch was sent
+	firstAppendAt      sim.Time // time of the first append by a leader
+	lastAppendAt       sim.Time // time of the latest append by a leader
+	sequence           int32
+	producerEpoch      int16
+	pid                int64
 }
 
-// A role is what a broker thinks that it is for a partition.
-type role uint8
+// A replicaRole is a replica's role according to its own broker's metadata.
+type replicaRole uint8
 
 const (
-	roleNone role = iota
+	roleNone replicaRole = iota
 	roleFollower
 	roleLeader
 )
 
-// A replica is one replica of one partition on its broker.
+// A replica is the state of one partition replica on its broker.
 type replica struct {
-	log        replicaLog
-	hw         kafka.Offset
-	checkpoint kafka.Offset // HW as last checkpointed
-	partition  kafka.PartitionID
-	broker     nodeID
-	epoch      kafka.LeaderEpoch
-	index      kafka.ReplicaIndex
-	role       role
-	throttled  uint8 // the lists of throttled replicas that it is on
+	log            replicaLog
+	hw             kafka.Offset
+	checkpointedHW kafka.Offset // high watermark in the last checkpoint
+	partition      kafka.PartitionID
+	broker         nodeID
+	leaderEpoch    kafka.LeaderEpoch
+	index          kafka.ReplicaIndex
+	role           replicaRole
+	throttleFlags  uint8 // bit mask of throttledLeader and throttledFollower
 
-	// As a follower.
-	source   nodeID    // broker that it fetches from, or -1
-	fetcher  fetcherID // its fetcher, or -1
-	slot     int32     // position in the fetcher's list
-	news     bool      // in the fetcher's list of replicas with something to send
-	ask      bool      // in the fetcher's list of replicas whose next fetch must name them
-	delayed  bool      // backs off after an error of its own
-	failed   bool      // backs off after its fetcher's, until that one's retryAt
-	backed   bool      // has backed off and fetched nothing since: a truncation makes it back off again
-	named    bool      // the leader has taken a fetch that named it, in the present session
-	level    bool      // it had all that was committed when it last fetched (PartitionFetchState.isReplicaInSync)
-	abstains bool      // from its fetcher's last request, for the throttle
-	delays   int32     // generation of the back-off
+	// State used while the replica is a follower.
+	sourceBroker      nodeID    // broker that the replica fetches from, or -1
+	fetcher           fetcherID // fetcher thread that serves the replica, or -1
+	fetcherSlot       int32     // index into fetcher.replicas
+	hasUpdate         bool      // the replica is listed in fetcher.updatedReplicas
+	inNextFetch       bool      // the replica is listed in fetcher.replicasToRequest
+	inBackoff         bool      // backing off after a partition-level fetch error
+	inFetcherBackoff  bool      // backing off after a failed request, until fetcher.retryAt
+	recentlyBackedOff bool      // nothing fetched since the last backoff; a truncation backs off again
+	inFetchSession    bool      // the leader has accepted the replica into the current fetch session
+	caughtUp          bool      // had all committed records at the last fetch (PartitionFetchState.isReplicaInSync)
+	skippedByThrottle bool      // left out of the last fetch request because of the follower throttle
+	backoffGeneration int32     // identifies the current backoff, so that stale timers are ignored
 
-	// As a leader.
-	leader    replication.Leader
-	producers replication.ProducerStates // what it knows of idempotent ones
-	readHint  int64                      // where the last look at an offset ended
-	waits     []produceWait              // acks=all requests, in order of their offsets
-	waiting   int                        // first of waits that still waits
-	parked    []memberID                 // consumer sources whose fetch waits for data here
-	alter     bool                       // in the broker's list of ISR proposals
+	// State used while the replica is the leader.
+	leaderState      replication.Leader
+	producers        replication.ProducerStates // sequence numbers of idempotent producers
+	readHint         int64                      // log position found by the last offset lookup
+	produceWaits     []produceWait              // delayed acks=all requests, ordered by offset
+	produceWaitHead  int                        // index of the first pending entry in produceWaits
+	waitingConsumers []memberID                 // consumers with a delayed fetch for this replica
+	alterQueued      bool                       // the replica is listed in its broker's AlterPartition queue
 }
 
-// A produceWait is one partition of an acks=all request that waits for its
-// commit.
+// A produceWait is one partition of an acks=all request that is waiting for its batch to be
+// committed.
 type produceWait struct {
-	until   kafka.Offset // the HW that answers it
-	message msgID
-	part    int32
+	requiredHW kafka.Offset // high watermark that completes the wait
+	message    msgID
+	partIndex  int32
 }
 
-// A fetcher is a replica fetcher thread of a follower for one leader's broker,
-// and that leader's view of its fetch session.
+// A fetcher is a follower broker's replica fetcher thread for one leader broker, together with the
+// leader's side of the fetch session.
 type fetcher struct {
-	follower, leader nodeID
-	replicas         []replicaID
-	asks             []replicaID // replicas to name in the next request
-	news             []replicaID // at the leader: replicas with data or another HW to send
-	parked           msgID       // request that waits at the leader
-	parkedUntil      sim.Time    // when it is answered without data
-	timer            bool        // an evFetcherTimeout is pending
-	inFlight         bool
-	socketTimer      bool // an evFetcherSocket is pending
-	sentAt           sim.Time
-	patience         time.Duration // with that request
-	session          int32         // grows with each request: stale answers and timers are known by it
-	lastFetch        sim.Time      // when the leader last processed a request of this session
-	established      bool          // the leader has processed one
-	busy             sim.Time      // appends what it got until then
-	outOfISR         int32         // replicas that may have to be proposed for the ISR
-	held             int           // replicas that back off
-	retryAt          sim.Time      // whole-request back-off
-	wakes            sim.Time      // when it looks again whether its throttle lets it ask
-	answered         int32         // the last session that the leader answered
-	answerSent       sim.Time      // when that answer left its process
-	answerAcked      time.Duration // smoothed time from an answer to the next fetch, which acknowledges it
-	fetchAcked       time.Duration // and from a fetch to its answer
+	follower, leader    nodeID
+	replicas            []replicaID
+	replicasToRequest   []replicaID // replicas to list in the next fetch request
+	updatedReplicas     []replicaID // leader side: replicas with new data or a new high watermark
+	delayedFetch        msgID       // request waiting in the leader's purgatory, or noMessage
+	fetchDeadline       sim.Time    // when the delayed fetch is answered even without data
+	waitTimerSet        bool        // an evReplicaFetchWait event is pending
+	inFlight            bool
+	socketTimerSet      bool // an evFetcherSocketTimeout event is pending
+	sentAt              sim.Time
+	requestTimeout      time.Duration // timeout of the request in flight
+	requestNumber       int32         // incremented per request, to detect stale responses and timers
+	lastFetchAt         sim.Time      // when the leader last processed a request of this session
+	sessionEstablished  bool          // the leader has processed a request of this session
+	busyUntil           sim.Time      // when the thread finishes appending the last response
+	outOfISRCount       int32         // number of replicas that may need to be proposed for the ISR
+	backoffCount        int           // number of replicas that are backing off
+	retryAt             sim.Time      // end of the backoff after a failed request
+	throttleRetryAt     sim.Time      // when the thread next checks whether the throttle allows a fetch
+	lastAnsweredRequest int32         // number of the last request that the leader answered
+	responseSentAt      sim.Time      // when the last response left the leader's process
+	responseAckDelay    time.Duration // smoothed time from a response to the next fetch, which carries its TCP ACK
+	requestAckDelay     time.Duration // smoothed time from a fetch to its response, which carries its TCP ACK
 }
 
-// A marker is .kafka_cleanshutdown: a broker that has closed its logs in order leaves it
-// with its epoch, and the next process deletes it when it begins to load them
+// A cleanShutdownFile models .kafka_cleanshutdown. A broker writes its epoch to this file after
+// closing its logs cleanly, and the next process deletes the file when it starts loading the logs
 // (LogManager.shutdown and loadLogs; kafka.md A.10).
-type marker struct {
-	there bool
-	epoch kafka.BrokerEpoch // NoBrokerEpoch: it was never registered
+type cleanShutdownFile struct {
+	exists bool
+	epoch  kafka.BrokerEpoch // NoBrokerEpoch if the broker was never registered
 }
 
-// A broker is a broker process and what it knows.
+// A broker is the state of one broker process.
 type broker struct {
-	life      brokerLife
-	epoch     kafka.BrokerEpoch // of its registration; NoBrokerEpoch before
-	marker    marker            // on its disk
-	proof     marker            // what its process found there when it started
-	wiped     bool              // comes back with empty directories
-	applied   int64             // metadata offset that it has applied
-	applyAt   sim.Time          // when the last scheduled metadata is applied
-	registers int32             // of its current life: attempts
-	boot      boot              // of its current life: the work of its start
-	booted    time.Duration     // how much of that is done
-	bootMarks int               // and which of its marks are behind it
-	bootFrom  sim.Time          // when that was looked at
-	bootIdle  time.Duration     // how long its processors had been idle by then, in all
-	ready     bool              // logs are loaded, and it follows
-	settled   bool              // all of its start is done: it asks to be unfenced
-	shutdown  bool              // wants to stop
-	walk      walk              // through partitions whose brokers have changed
-	fenced    bool              // as it knows itself
-	beat      int32             // number of the control request in flight on the heartbeat channel
-	beatWait  bool
-	beatAt    sim.Time // when the next heartbeat is due; Never: none is planned
-	beatSoon  bool     // another one is due as soon as the present one is answered
-	caughtUp  bool     // the controller has said so since it started
-	beatSince sim.Time // when the request that is being tried was made; Never: none is
-	// Of each channel to the controllers: the node that it takes for the active
-	// one, or -1; and that its last request there has failed.
-	controllers [channels]nodeID
-	broken      [channels]bool
-	dialed      [channels]sim.Time // since when it has tried to connect again; Never: not yet
-	opens       sim.Time           // when the heartbeat channel is connected again, after a cut
-	returns     bool               // comes back as soon as it has stopped
-	quit        bool               // its last process ended because it could not register
-	gone        sim.Time           // when its last process has ended, after it closed its sockets
-	disk        int64              // bytes appended in all
+	state               brokerState
+	epoch               kafka.BrokerEpoch // NoBrokerEpoch until the broker is registered
+	shutdownFile        cleanShutdownFile // the file currently on disk
+	shutdownFileAtStart cleanShutdownFile // the file as the current process found it at startup
+	diskWiped           bool              // the broker restarts with empty log directories
+	appliedOffset       int64             // last metadata offset that the broker has applied
+	metadataApplyAt     sim.Time          // when the last scheduled metadata update is applied
+	shutdownHeartbeats  int32             // 1 once a controlled shutdown has sent its quick second heartbeat
+	startup             startupSchedule   // startup milestones of the current process
+	startupProgress     time.Duration     // startup work completed so far
+	milestonesReached   int               // number of startup milestones passed
+	startupCheckedAt    sim.Time          // when startupProgress was last updated
+	idleTimeAtCheck     time.Duration     // cumulative CPU idle time at startupCheckedAt
+	logsLoaded          bool              // logs are loaded and the replica fetchers may run
+	readyToUnfence      bool              // startup is complete, so heartbeats ask for unfencing
+	wantsShutdown       bool              // heartbeats request a controlled shutdown
+	leaderChanges       leaderChangeQueue // leadership changes that the broker has yet to apply
+	fenced              bool              // fenced according to the last heartbeat response
+	heartbeatNumber     int32             // number of the latest request on the heartbeat channel
+	heartbeatInFlight   bool
+	nextHeartbeatAt     sim.Time // Never if no heartbeat is scheduled
+	heartbeatQueued     bool     // send another heartbeat as soon as the current one is answered
+	metadataCaughtUp    bool     // the controller has reported the broker as caught up since startup
+	heartbeatStartedAt  sim.Time // first attempt of the request being retried, or Never
+	// For each controller channel, controllers holds the node believed to be the active controller
+	// (or -1), and channelFailed reports whether the last request failed.
+	controllers          [controllerChannelCount]nodeID
+	channelFailed        [controllerChannelCount]bool
+	reconnectingSince    [controllerChannelCount]sim.Time // first reconnect attempt on each channel, or Never
+	heartbeatReconnectAt sim.Time                         // when the heartbeat channel reconnects after a network partition
+	restartAfterStop     bool                             // restart as soon as the current shutdown completes
+	registrationFailed   bool                             // the last process exited because it could not register
+	exitedAt             sim.Time                         // when the last process exits, which is after it closes its sockets
+	appendedBytes        int64                            // total bytes appended to all logs on the broker
 
-	alters alterQueue // ISR proposals
+	alterQueue alterPartitionQueue // pending ISR proposals
 
-	timeouts    []ticket // requests that wait for a commit, by when they are given up
-	timeoutHead int
-	timeoutDue  sim.Time // when the first of them is looked at; Never: none waits
+	timeouts      []purgatoryEntry // requests waiting for replication, ordered by deadline
+	timeoutHead   int
+	nextTimeoutAt sim.Time // when the request timeout timer fires; Never if it is not set
 
-	bytesIn, bytesOut                  int64
-	secondIn, secondOut, secondWritten int64
+	bytesIn, bytesOut                                              int64
+	bytesInAtLastSecond, bytesOutAtLastSecond, writtenAtLastSecond int64
 
-	stuckSince sim.Time // metadata could not reach it since then
-	stuckMeta  bool
+	metadataStalledAt sim.Time // when metadata updates stopped reaching the broker
+	metadataStalled   bool
 }
 
-// An alterQueue is what a broker asks of the controller: one request is under way, and all
-// else waits for the next.
-type alterQueue struct {
-	proposals []replicaID // leader replicas with an ISR to propose
-	inFlight  bool
-	planned   bool // an evAlterSend is pending
-	number    int64
+// An alterPartitionQueue holds a broker's ISR proposals. At most one AlterPartition request is in
+// flight, and new proposals wait for the next request.
+type alterPartitionQueue struct {
+	proposals     []replicaID // leader replicas that have an ISR change to propose
+	inFlight      bool
+	sendScheduled bool // an evSendAlterPartition event is pending
+	requestNumber int64
 }
 
-// A brokerLife is where a broker process stands.
-type brokerLife uint8
+// A brokerState is the lifecycle state of a broker process.
+type brokerState uint8
 
 const (
-	lifeDown brokerLife = iota
-	lifeStarting
-	lifeRunning
-	lifeStopping
+	brokerDown brokerState = iota
+	brokerStarting
+	brokerRunning
+	brokerStopping
 )
 
-// A producerState is one producer instance and its connections.
+// A producerState is the state of one producer instance and its connections.
 type producerState struct {
-	machine    *producer.Producer
-	arrivals   workload.Arrivals
-	sizes      workload.Sizes
-	sizeStream rng.Stream
-	keys       *workload.Keys // nil: records without a key
-	keyStream  rng.Stream
-	timers     rng.Stream // how late the client's timers are
-	spread     int        // partitions that it knows of and spreads keys over
-	config     *scenario.ProducerConfig
-	global     []batchID // by the machine's batch id
-	wakeAt     sim.Time
-	wakeEvents [2]sim.Time   // when the earliest near and far event for it comes; Never: none
-	connected  []incarnation // incarnation of the broker that each connection leads to; -1: none
-	connecting []int32       // generation of the attempt under way
-	topic      int
-	first      kafka.PartitionID
-	down       bool
-	lives      int64
-	kgo        kgoClient
-	stint      stint // of a transactional one
+	stateMachine         *producer.Producer
+	arrivals             workload.Arrivals
+	sizes                workload.SizeSampler
+	sizeStream           rng.Stream
+	keys                 *workload.KeySampler // nil if records have no key
+	keyStream            rng.Stream
+	timerJitter          rng.Stream // random stream for the lateness of the client's timers
+	knownPartitions      int        // number of partitions that the producer distributes keys over
+	config               *scenario.ProducerConfig
+	batchIDs             []batchID // maps the state machine's batch IDs to global batch IDs
+	wakeAt               sim.Time
+	wakeEvents           [2]sim.Time   // earliest pending short-term and long-term wake-up, or Never
+	connectedIncarnation []incarnation // per broker: the incarnation connected to, or -1
+	connectAttempt       []int32       // per broker: generation of the connection attempt in progress
+	topic                int
+	firstPartition       kafka.PartitionID
+	down                 bool
+	generation           int64
+	kgo                  kgoClient
+	txnProgress          txnProgress // used only by transactional producers
 }
 
-// A peerView is what a broker knows of another one from the metadata.
-type peerView struct {
-	epoch    kafka.BrokerEpoch
-	fenced   bool
-	stopping bool // in controlled shutdown
+// A brokerRegistration is a broker's entry in the cluster metadata, as seen by the controller or by
+// another broker.
+type brokerRegistration struct {
+	epoch                kafka.BrokerEpoch
+	fenced               bool
+	inControlledShutdown bool
 }

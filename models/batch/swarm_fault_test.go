@@ -6,32 +6,33 @@ import (
 	"time"
 )
 
-// fault writes one random fault: any kind, any target of that kind, at any time
-// and for any time, so that faults overlap and healing meets other faults.
-func (s *swarmWriter) fault() {
-	at := s.between(0, s.duration-time.Millisecond)
+// writeFault writes one fault of random kind, target, start time and duration, so that faults and
+// recoveries overlap.
+func (s *scenarioGenerator) writeFault() {
+	at := s.randomDuration(0, s.duration-time.Millisecond)
 	if s.chance(0.3) {
-		at = at.Truncate(10 * time.Second) // some at the same instant
+		at = at.Truncate(10 * time.Second) // makes some faults start at the same instant
 	}
 	kinds := []func(at, duration string){
-		s.brokerFault, s.brokerFault, s.brokerFault, s.networkCut, s.networkCut, s.networkTrouble, s.controlFault, s.clientFault, s.topicFault,
+		s.writeBrokerFault, s.writeBrokerFault, s.writeBrokerFault, s.writeNetworkPartition, s.writeNetworkPartition, s.writeNetworkDegradation, s.writeControllerFault, s.writeClientFault, s.writeConfigChange,
 	}
-	duration := swarmTime(s.between(50*time.Millisecond, 40*time.Second))
-	kinds[s.IntN(len(kinds))](swarmTime(at), duration)
+	duration := formatMillis(s.randomDuration(50*time.Millisecond, 40*time.Second))
+	kinds[s.IntN(len(kinds))](formatMillis(at), duration)
 }
 
-// heals is a duration as an entry of a fault; some never heal.
-func (s *swarmWriter) heals(duration string) string {
+// durationEntry returns a fault's YAML duration entry, or occasionally "" to make the fault
+// permanent.
+func (s *scenarioGenerator) durationEntry(duration string) string {
 	if s.chance(0.12) {
 		return ""
 	}
 	return ", duration: " + duration
 }
 
-// brokerFault hits brokers.
-func (s *swarmWriter) brokerFault(at, duration string) {
+// writeBrokerFault writes a random fault that targets brokers.
+func (s *scenarioGenerator) writeBrokerFault(at, duration string) {
 	kind := s.pick("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss", "slow_disk", "rack_loss", "rolling_restart")
-	target, extra := s.brokerTarget(), ""
+	target, extra := s.randomBrokerTarget(), ""
 	switch kind {
 	case "slow_disk":
 		extra = ", factor: " + s.pick("3", "50")
@@ -41,21 +42,21 @@ func (s *swarmWriter) brokerFault(at, duration string) {
 		target, extra = "each", ", pause: "+s.pick("0 s", "1 s", "10 s")
 	case "machine_loss":
 		if s.chance(0.2) {
-			target = s.controllerTarget()
+			target = s.randomControllerTarget()
 		}
 	}
-	s.line("  - {at: %s, kind: %s, target: %s%s%s}", at, kind, target, extra, s.heals(duration))
+	s.writeLine("  - {at: %s, kind: %s, target: %s%s%s}", at, kind, target, extra, s.durationEntry(duration))
 }
 
-// brokerTarget names brokers.
-func (s *swarmWriter) brokerTarget() string {
+// randomBrokerTarget returns a random fault target that selects one or more brokers.
+func (s *scenarioGenerator) randomBrokerTarget() string {
 	switch s.IntN(8) {
 	case 0:
 		return "random"
 	case 1, 2, 3:
-		return "leader of " + s.partition()
+		return "leader of " + s.randomPartition()
 	case 4:
-		return "follower of " + s.partition()
+		return "follower of " + s.randomPartition()
 	case 5:
 		if s.chance(0.3) {
 			return "each"
@@ -66,29 +67,30 @@ func (s *swarmWriter) brokerTarget() string {
 	}
 }
 
-// partition names a partition of the scenario's topics.
-func (s *swarmWriter) partition() string {
-	t := s.IntN(len(s.topics))
-	return fmt.Sprintf("t%d-%d", t, s.IntN(s.topics[t]))
+// randomPartition returns the name of a random partition of the scenario's topics.
+func (s *scenarioGenerator) randomPartition() string {
+	t := s.IntN(len(s.partitionCounts))
+	return fmt.Sprintf("t%d-%d", t, s.IntN(s.partitionCounts[t]))
 }
 
-// controllerTarget names a controller.
-func (s *swarmWriter) controllerTarget() string {
+// randomControllerTarget returns a random fault target that selects a controller.
+func (s *scenarioGenerator) randomControllerTarget() string {
 	if s.controllers > 0 && s.chance(0.5) {
 		return fmt.Sprintf("controller %d", 101+s.IntN(s.controllers))
 	}
 	return "active controller"
 }
 
-// networkCut separates two sets of servers, or of servers and clients.
-func (s *swarmWriter) networkCut(at, duration string) {
-	if sides, two := s.sides(); two {
-		s.line("  - {at: %s, kind: partition, between: %s%s}", at, sides, s.heals(duration))
+// writeNetworkPartition writes a network partition between two random sets of servers and clients.
+func (s *scenarioGenerator) writeNetworkPartition(at, duration string) {
+	if sides, ok := s.randomSides(); ok {
+		s.writeLine("  - {at: %s, kind: partition, between: %s%s}", at, sides, s.durationEntry(duration))
 	}
 }
 
-// sides divides some of the servers and the clients into two sets.
-func (s *swarmWriter) sides() (text string, two bool) {
+// randomSides returns the YAML for two disjoint random sets of servers and clients, and whether
+// both are non-empty.
+func (s *scenarioGenerator) randomSides() (text string, ok bool) {
 	var all []string
 	for b := range s.brokers {
 		all = append(all, fmt.Sprintf("broker %d", b+1))
@@ -109,48 +111,48 @@ func (s *swarmWriter) sides() (text string, two bool) {
 	return fmt.Sprintf("[[%s], [%s]]", strings.Join(sides[0], ", "), strings.Join(sides[1], ", ")), len(sides[1]) > 0
 }
 
-// networkTrouble delays packets or loses them.
-func (s *swarmWriter) networkTrouble(at, duration string) {
-	where := "target: " + s.pick(s.brokerTarget(), "clients", "active controller", "producer p0")
-	if sides, two := s.sides(); two && s.chance(0.5) {
+// writeNetworkDegradation writes a random network delay or packet loss fault.
+func (s *scenarioGenerator) writeNetworkDegradation(at, duration string) {
+	where := "target: " + s.pick(s.randomBrokerTarget(), "clients", "active controller", "producer p0")
+	if sides, ok := s.randomSides(); ok && s.chance(0.5) {
 		where = "between: " + sides
 	}
 	if s.chance(0.5) {
-		s.line("  - {at: %s, kind: network_loss, %s, loss: %s%s}", at, where, s.pick("1 %", "20 %", "90 %"), s.heals(duration))
+		s.writeLine("  - {at: %s, kind: network_loss, %s, loss: %s%s}", at, where, s.pick("1 %", "20 %", "90 %"), s.durationEntry(duration))
 		return
 	}
-	delay := s.between(time.Millisecond, time.Second)
-	s.line("  - {at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}", at, where, swarmTime(delay), swarmTime(delay/2), s.heals(duration))
+	delay := s.randomDuration(time.Millisecond, time.Second)
+	s.writeLine("  - {at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}", at, where, formatMillis(delay), formatMillis(delay/2), s.durationEntry(duration))
 }
 
-// controlFault hits the controllers.
-func (s *swarmWriter) controlFault(at, duration string) {
-	s.line("  - {at: %s, kind: controller_crash, target: %s%s}", at, s.controllerTarget(), s.heals(duration))
+// writeControllerFault writes the crash of a random controller.
+func (s *scenarioGenerator) writeControllerFault(at, duration string) {
+	s.writeLine("  - {at: %s, kind: controller_crash, target: %s%s}", at, s.randomControllerTarget(), s.durationEntry(duration))
 }
 
-// clientFault hits producers and consumers.
-func (s *swarmWriter) clientFault(at, duration string) {
+// writeClientFault writes a random fault that targets a producer or a consumer.
+func (s *scenarioGenerator) writeClientFault(at, duration string) {
 	if len(s.groups) == 0 || s.chance(0.2) {
-		s.line("  - {at: %s, kind: producer_crash, target: producer p%d%s}", at, s.IntN(s.producers), s.heals(duration))
+		s.writeLine("  - {at: %s, kind: producer_crash, target: producer p%d%s}", at, s.IntN(s.producers), s.durationEntry(duration))
 		return
 	}
 	g := s.IntN(len(s.groups))
 	member := fmt.Sprintf("member %d of g%d", 1+s.IntN(s.memberCount[g]), g)
 	switch s.IntN(6) {
 	case 0, 1:
-		s.line("  - {at: %s, kind: consumer_crash, target: %s%s}", at, member, s.heals(duration))
+		s.writeLine("  - {at: %s, kind: consumer_crash, target: %s%s}", at, member, s.durationEntry(duration))
 	case 2:
-		s.line("  - {at: %s, kind: consumer_stop, target: %s%s}", at, member, s.heals(duration))
+		s.writeLine("  - {at: %s, kind: consumer_stop, target: %s%s}", at, member, s.durationEntry(duration))
 	case 3, 4:
-		s.line("  - {at: %s, kind: consumer_pause, target: %s%s}", at, member, s.heals(duration))
+		s.writeLine("  - {at: %s, kind: consumer_pause, target: %s%s}", at, member, s.durationEntry(duration))
 	default:
-		s.line("  - {at: %s, kind: slow_downstream, target: %s, factor: %s%s}", at, member, s.pick("2", "100"), s.heals(duration))
+		s.writeLine("  - {at: %s, kind: slow_downstream, target: %s, factor: %s%s}", at, member, s.pick("2", "100"), s.durationEntry(duration))
 	}
 }
 
-// topicFault changes a topic's settings.
-func (s *swarmWriter) topicFault(at, _ string) {
+// writeConfigChange writes a random change of a topic's configuration.
+func (s *scenarioGenerator) writeConfigChange(at, _ string) {
 	change := s.pick("min.insync.replicas: 1", "min.insync.replicas: 2", "min.insync.replicas: 3",
 		"unclean.leader.election.enable: true", "unclean.leader.election.enable: false", "retention.ms: 1000")
-	s.line("  - {at: %s, kind: config_change, topic: t%d, config: {%s}}", at, s.IntN(len(s.topics)), change)
+	s.writeLine("  - {at: %s, kind: config_change, topic: t%d, config: {%s}}", at, s.IntN(len(s.partitionCounts)), change)
 }

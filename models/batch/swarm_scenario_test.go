@@ -9,238 +9,239 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A swarmWriter writes a random scenario of the whole language that the plane
-// runs, as a file: what fails can be saved and run again. Everything follows from
-// the seed. Rates are low, so that a simulated hour is cheap; what the rates are
-// never decides whether an invariant holds.
-type swarmWriter struct {
+// A scenarioGenerator writes a random scenario that covers the features of the batch model. It
+// produces YAML, so a failing case can be saved and rerun. The seed determines everything. Rates
+// are low to keep a simulated hour cheap, and they never affect whether an invariant holds.
+type scenarioGenerator struct {
 	rng.Stream
 	text strings.Builder
 
-	duration            time.Duration
-	brokers             int
-	controllers         int
-	racks               int
-	topics, rf          []int // partitions and replication factor of each topic
-	producers           int
-	groups, memberCount []int
+	duration                            time.Duration
+	brokers                             int
+	controllers                         int
+	racks                               int
+	partitionCounts, replicationFactors []int // indexed by topic
+	producers                           int
+	groups, memberCount                 []int
 
-	// These draw what was added later, so that older choices stay; nil: nothing of that.
-	more     *swarmWriter
-	limits   *swarmWriter // of sizes, and transactions
-	sizes    *swarmWriter // of groups
-	copies   *swarmWriter // that groups write
-	next     *swarmWriter // groups of the consumer protocol
-	promises *swarmWriter // what becomes of records whose member dies, and producers that wait
-	failures *swarmWriter // records whose processing fails
+	// Each optional feature has its own generator, so that adding a feature does not change the
+	// scenarios of existing seeds. A nil generator disables its feature.
+	extraSettings      *scenarioGenerator
+	limitsAndTxns      *scenarioGenerator // message size limits and transactions
+	autoscaling        *scenarioGenerator // autoscalers of consumer groups
+	forwarding         *scenarioGenerator // groups that forward records to another topic
+	consumerProtocol   *scenarioGenerator // groups that use the KIP-848 protocol
+	deliveryModes      *scenarioGenerator // delivery guarantees and synchronous producers
+	processingFailures *scenarioGenerator // records whose processing fails
 }
 
-// swarmScenario is the scenario of a seed.
+// swarmScenario returns the random scenario for a seed, as YAML, and its duration.
 func swarmScenario(seed uint64) (text string, duration time.Duration) {
-	s := &swarmWriter{Stream: rng.New(seed, "swarm", "scenario")}
-	// Short ones are more frequent: most bugs need a few faults and not an hour.
+	s := &scenarioGenerator{Stream: rng.New(seed, "swarm", "scenario")}
+	// Short scenarios are more frequent, because most bugs need only a few faults to appear.
 	s.duration = time.Duration(60+s.IntN(240)) * time.Second
 	if s.chance(0.2) {
 		s.duration = time.Duration(300+s.IntN(300)) * time.Second
 	}
-	if more := (&swarmWriter{Stream: rng.New(seed, "swarm", "more")}); more.chance(0.6) {
-		s.more = more
+	if more := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "more")}); more.chance(0.6) {
+		s.extraSettings = more
 	}
-	if limits := (&swarmWriter{Stream: rng.New(seed, "swarm", "limits")}); limits.chance(0.4) {
-		s.limits = limits
+	if limits := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "limits")}); limits.chance(0.4) {
+		s.limitsAndTxns = limits
 	}
-	if sizes := (&swarmWriter{Stream: rng.New(seed, "swarm", "autoscalers")}); sizes.chance(0.25) {
-		s.sizes = sizes
+	if autoscaling := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "autoscalers")}); autoscaling.chance(0.25) {
+		s.autoscaling = autoscaling
 	}
-	if copies := (&swarmWriter{Stream: rng.New(seed, "swarm", "copies")}); copies.chance(0.25) {
-		s.copies = copies
+	if forwarding := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "copies")}); forwarding.chance(0.25) {
+		s.forwarding = forwarding
 	}
-	if next := (&swarmWriter{Stream: rng.New(seed, "swarm", "consumer protocol")}); next.chance(0.3) {
-		s.next = next
+	if next := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "consumer protocol")}); next.chance(0.3) {
+		s.consumerProtocol = next
 	}
-	if promises := (&swarmWriter{Stream: rng.New(seed, "swarm", "deliveries")}); promises.chance(0.4) {
-		s.promises = promises
+	if deliveryModes := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "deliveries")}); deliveryModes.chance(0.4) {
+		s.deliveryModes = deliveryModes
 	}
-	if failures := (&swarmWriter{Stream: rng.New(seed, "swarm", "failures")}); failures.chance(0.3) {
-		s.failures = failures
+	if failures := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "failures")}); failures.chance(0.3) {
+		s.processingFailures = failures
 	}
-	s.line("scenario: swarm-%d", seed)
-	s.line("duration: %s", swarmTime(s.duration))
-	s.line("drain: %s", swarmTime(s.between(5*time.Second, 90*time.Second)))
-	s.line("warmup: %s", swarmTime(s.between(0, 10*time.Second)))
-	s.line("replications: 1")
-	s.line("seed: %d", s.Uint64()>>12)
-	s.cluster()
-	s.line("topics:")
+	s.writeLine("scenario: swarm-%d", seed)
+	s.writeLine("duration: %s", formatMillis(s.duration))
+	s.writeLine("drain: %s", formatMillis(s.randomDuration(5*time.Second, 90*time.Second)))
+	s.writeLine("warmup: %s", formatMillis(s.randomDuration(0, 10*time.Second)))
+	s.writeLine("replications: 1")
+	s.writeLine("seed: %d", s.Uint64()>>12)
+	s.writeCluster()
+	s.writeLine("topics:")
 	for i := range 1 + s.IntN(3) {
-		s.topic(i)
+		s.writeTopic(i)
 	}
-	s.line("producers:")
+	s.writeLine("producers:")
 	s.producers = 1 + s.IntN(3)
 	for i := range s.producers {
-		s.producer(i)
+		s.writeProducer(i)
 	}
 	if n := s.IntN(4); n > 0 {
-		s.line("consumers:")
+		s.writeLine("consumers:")
 		for i := range n {
-			s.group(i)
+			s.writeGroup(i)
 		}
 	}
 	if n := s.IntN(10); n > 0 {
-		s.line("faults:")
+		s.writeLine("faults:")
 		for range n {
-			s.fault()
+			s.writeFault()
 		}
 	}
 	text = s.text.String()
-	if s.copies != nil {
-		text = strings.Replace(text, "producers:\n", "producers:\n"+s.copies.text.String(), 1)
+	if s.forwarding != nil {
+		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwarding.text.String(), 1)
 	}
 	return text, s.duration
 }
 
-func (s *swarmWriter) line(format string, args ...any) {
+func (s *scenarioGenerator) writeLine(format string, args ...any) {
 	fmt.Fprintf(&s.text, format+"\n", args...)
 }
 
-func (s *swarmWriter) chance(p float64) bool { return s.Float64() < p }
+func (s *scenarioGenerator) chance(p float64) bool { return s.Float64() < p }
 
-// pick is one of some words.
-func (s *swarmWriter) pick(words ...string) string { return words[s.IntN(len(words))] }
+// pick returns one of words at random.
+func (s *scenarioGenerator) pick(words ...string) string { return words[s.IntN(len(words))] }
 
-// between is a duration in whole milliseconds, evenly spread.
-func (s *swarmWriter) between(low, high time.Duration) time.Duration {
+// randomDuration returns a uniformly distributed duration between low and high, in whole
+// milliseconds.
+func (s *scenarioGenerator) randomDuration(low, high time.Duration) time.Duration {
 	return s.UniformDuration(low, high).Truncate(time.Millisecond)
 }
 
-// swarmTime writes a duration in the scenario language.
-func swarmTime(d time.Duration) string { return fmt.Sprintf("%d ms", d.Milliseconds()) }
+// formatMillis formats a duration in milliseconds for a scenario file.
+func formatMillis(d time.Duration) string { return fmt.Sprintf("%d ms", d.Milliseconds()) }
 
-// A swarmConfig is a config map under way: each setting stands in it with a
-// probability.
-type swarmConfig struct {
-	s       *swarmWriter
-	entries []string
+// A configBuilder builds a YAML map of randomly chosen settings.
+type configBuilder struct {
+	generator *scenarioGenerator
+	entries   []string
 }
 
-// maybe adds a setting with probability p and one of the values.
-func (c *swarmConfig) maybe(p float64, name string, values ...string) {
-	if c.s.chance(p) {
-		c.set(name, c.s.pick(values...))
+// maybeSet adds a setting with probability p, using one of the values at random.
+func (c *configBuilder) maybeSet(p float64, name string, values ...string) {
+	if c.generator.chance(p) {
+		c.set(name, c.generator.pick(values...))
 	}
 }
 
-func (c *swarmConfig) set(name, value string) {
+func (c *configBuilder) set(name, value string) {
 	c.entries = append(c.entries, name+": "+value)
 }
 
-// millis adds a setting in milliseconds with probability p.
-func (c *swarmConfig) millis(p float64, name string, low, high time.Duration) {
-	if c.s.chance(p) {
-		c.set(name, fmt.Sprint(c.s.between(low, high).Milliseconds()))
+// maybeSetMillis adds a setting with probability p, using a random number of milliseconds.
+func (c *configBuilder) maybeSetMillis(p float64, name string, low, high time.Duration) {
+	if c.generator.chance(p) {
+		c.set(name, fmt.Sprint(c.generator.randomDuration(low, high).Milliseconds()))
 	}
 }
 
-// late replaces a setting, or adds it, with a probability and a value of s.more.
-func (c *swarmConfig) late(p float64, name string, low, high time.Duration) (d time.Duration, set bool) {
-	if c.s.more == nil || !c.s.more.chance(p) {
+// maybeOverrideMillis adds or replaces a millisecond setting with probability p, drawing from the
+// extraSettings generator.
+func (c *configBuilder) maybeOverrideMillis(p float64, name string, low, high time.Duration) (d time.Duration, set bool) {
+	if c.generator.extraSettings == nil || !c.generator.extraSettings.chance(p) {
 		return 0, false
 	}
-	d = c.s.more.between(low, high)
+	d = c.generator.extraSettings.randomDuration(low, high)
 	c.replace(name, fmt.Sprint(d.Milliseconds()))
 	return d, true
 }
 
-func (c *swarmConfig) replace(name, value string) {
+func (c *configBuilder) replace(name, value string) {
 	c.drop(name)
 	c.set(name, value)
 }
 
-func (c *swarmConfig) drop(name string) {
+func (c *configBuilder) drop(name string) {
 	c.entries = slices.DeleteFunc(c.entries, func(e string) bool { return strings.HasPrefix(e, name+": ") })
 }
 
-func (c *swarmConfig) String() string { return "{" + strings.Join(c.entries, ", ") + "}" }
+func (c *configBuilder) String() string { return "{" + strings.Join(c.entries, ", ") + "}" }
 
-// cluster writes the brokers and what they are set to.
-func (s *swarmWriter) cluster() {
+// writeCluster writes a random cluster and its broker settings.
+func (s *scenarioGenerator) writeCluster() {
 	s.brokers = 1 + s.IntN(6)
 	if s.brokers < 3 && s.chance(0.7) {
-		s.brokers = 3 // two brokers or one have little to replicate
+		s.brokers = 3 // one or two brokers exercise little replication
 	}
 	s.controllers = s.IntN(4)
 	s.racks = 1 + s.IntN(min(3, s.brokers))
-	s.line("cluster:")
-	s.line("  kafka: %q", s.pick("4.0", "4.1", "4.2", "4.3"))
-	listed := s.machines()
-	s.line("  controllers: %d", s.controllers)
+	s.writeLine("cluster:")
+	s.writeLine("  kafka: %q", s.pick("4.0", "4.1", "4.2", "4.3"))
+	listed := s.writeBrokers()
+	s.writeLine("  controllers: %d", s.controllers)
 	if !listed {
-		s.line("  racks: %d", s.racks)
+		s.writeLine("  racks: %d", s.racks)
 	}
-	s.line("  hardware: %s", s.pick("container", "m5.large-gp2", "i3en.2xlarge", "d2.xlarge-2016"))
+	s.writeLine("  hardware: %s", s.pick("container", "m5.large-gp2", "i3en.2xlarge", "d2.xlarge-2016"))
 	if s.chance(0.5) {
-		s.line("  features: {eligible_leader_replicas: %s}", s.pick("true", "false"))
+		s.writeLine("  features: {eligible_leader_replicas: %s}", s.pick("true", "false"))
 	}
-	c := &swarmConfig{s: s}
-	c.maybe(0.3, "num.replica.fetchers", "1", "2", "3")
-	c.maybe(0.2, "replica.fetch.max.bytes", "1", "2000", "100000")
-	c.maybe(0.2, "replica.fetch.response.max.bytes", "1", "5000", "200000")
-	c.millis(0.2, "replica.fetch.wait.max.ms", 10*time.Millisecond, time.Second)
-	c.millis(0.2, "replica.fetch.backoff.ms", 50*time.Millisecond, 2*time.Second)
-	c.millis(0.5, "replica.lag.time.max.ms", 2*time.Second, 30*time.Second)
-	c.millis(0.3, "broker.session.timeout.ms", 3*time.Second, 12*time.Second)
-	c.millis(0.2, "replica.high.watermark.checkpoint.interval.ms", 100*time.Millisecond, 10*time.Second)
-	c.maybe(0.3, "leader.imbalance.check.interval.seconds", "5", "20", "60")
-	c.maybe(0.2, "auto.leader.rebalance.enable", "true", "false")
-	c.millis(0.3, "unclean.leader.election.interval.ms", time.Second, time.Minute)
-	c.maybe(0.2, "controlled.shutdown.enable", "true", "false")
-	c.maybe(0.5, "offsets.topic.replication.factor", "1", "2", "3")
-	c.maybe(0.3, "offsets.topic.num.partitions", "1", "2", "10")
-	c.maybe(0.3, "min.insync.replicas", "1", "2")
-	c.maybe(0.2, "unclean.leader.election.enable", "true", "false")
-	c.millis(0.3, "group.initial.rebalance.delay.ms", 0, 3*time.Second)
-	c.millis(0.5, "log.retention.check.interval.ms", time.Second, time.Minute)
-	if s.more != nil && s.more.chance(0.3) {
-		c.replace("replica.fetch.min.bytes", s.more.pick("2", "1000", "1000000"))
+	c := &configBuilder{generator: s}
+	c.maybeSet(0.3, "num.replica.fetchers", "1", "2", "3")
+	c.maybeSet(0.2, "replica.fetch.max.bytes", "1", "2000", "100000")
+	c.maybeSet(0.2, "replica.fetch.response.max.bytes", "1", "5000", "200000")
+	c.maybeSetMillis(0.2, "replica.fetch.wait.max.ms", 10*time.Millisecond, time.Second)
+	c.maybeSetMillis(0.2, "replica.fetch.backoff.ms", 50*time.Millisecond, 2*time.Second)
+	c.maybeSetMillis(0.5, "replica.lag.time.max.ms", 2*time.Second, 30*time.Second)
+	c.maybeSetMillis(0.3, "broker.session.timeout.ms", 3*time.Second, 12*time.Second)
+	c.maybeSetMillis(0.2, "replica.high.watermark.checkpoint.interval.ms", 100*time.Millisecond, 10*time.Second)
+	c.maybeSet(0.3, "leader.imbalance.check.interval.seconds", "5", "20", "60")
+	c.maybeSet(0.2, "auto.leader.rebalance.enable", "true", "false")
+	c.maybeSetMillis(0.3, "unclean.leader.election.interval.ms", time.Second, time.Minute)
+	c.maybeSet(0.2, "controlled.shutdown.enable", "true", "false")
+	c.maybeSet(0.5, "offsets.topic.replication.factor", "1", "2", "3")
+	c.maybeSet(0.3, "offsets.topic.num.partitions", "1", "2", "10")
+	c.maybeSet(0.3, "min.insync.replicas", "1", "2")
+	c.maybeSet(0.2, "unclean.leader.election.enable", "true", "false")
+	c.maybeSetMillis(0.3, "group.initial.rebalance.delay.ms", 0, 3*time.Second)
+	c.maybeSetMillis(0.5, "log.retention.check.interval.ms", time.Second, time.Minute)
+	if s.extraSettings != nil && s.extraSettings.chance(0.3) {
+		c.replace("replica.fetch.min.bytes", s.extraSettings.pick("2", "1000", "1000000"))
 	}
-	c.late(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)    // replica.lag.time.max.ms is no less
-	c.late(0.3, "broker.heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second) // broker.session.timeout.ms is no less
-	c.late(0.2, "controller.quorum.append.linger.ms", 0, 2*time.Second)
-	if s.brokers < 3 && s.duration%3 != 0 { // in a third of them groups may never start
+	c.maybeOverrideMillis(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)    // must not exceed replica.lag.time.max.ms
+	c.maybeOverrideMillis(0.3, "broker.heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second) // must not exceed broker.session.timeout.ms
+	c.maybeOverrideMillis(0.2, "controller.quorum.append.linger.ms", 0, 2*time.Second)
+	if s.brokers < 3 && s.duration%3 != 0 { // in the remaining third of small clusters, groups may never start
 		c.replace("offsets.topic.replication.factor", "1")
 	}
-	if s.next != nil {
+	if s.consumerProtocol != nil {
 		c.set("group.consumer.min.session.timeout.ms", "1")
 		c.set("group.consumer.min.heartbeat.interval.ms", "1")
-		c.set("group.consumer.session.timeout.ms", fmt.Sprint(s.next.between(6*time.Second, 20*time.Second).Milliseconds()))
-		c.set("group.consumer.heartbeat.interval.ms", fmt.Sprint(s.next.between(200*time.Millisecond, 5*time.Second).Milliseconds()))
-		c.set("group.consumer.assignment.interval.ms", s.next.pick("0", "1000", "10000"))
+		c.set("group.consumer.session.timeout.ms", fmt.Sprint(s.consumerProtocol.randomDuration(6*time.Second, 20*time.Second).Milliseconds()))
+		c.set("group.consumer.heartbeat.interval.ms", fmt.Sprint(s.consumerProtocol.randomDuration(200*time.Millisecond, 5*time.Second).Milliseconds()))
+		c.set("group.consumer.assignment.interval.ms", s.consumerProtocol.pick("0", "1000", "10000"))
 	}
-	s.line("  config: %s", c)
+	s.writeLine("  config: %s", c)
 }
 
-// machines writes the brokers: so many, spread over so many racks, or each with the rack
-// that it stands in, which may then be full and others nearly empty.
-func (s *swarmWriter) machines() (listed bool) {
-	if s.more == nil || !s.more.chance(0.4) {
-		s.line("  brokers: %d", s.brokers)
+// writeBrokers writes either a broker count or a list of brokers with explicit, possibly
+// unbalanced, racks. It reports whether it wrote a list.
+func (s *scenarioGenerator) writeBrokers() (listed bool) {
+	if s.extraSettings == nil || !s.extraSettings.chance(0.4) {
+		s.writeLine("  brokers: %d", s.brokers)
 		return false
 	}
 	brokers := make([]string, s.brokers)
 	for b := range brokers {
-		rack := b // each has one
+		rack := b // every rack gets at least one broker
 		if b >= s.racks {
-			rack = s.more.IntN(s.racks)
+			rack = s.extraSettings.IntN(s.racks)
 		}
 		brokers[b] = fmt.Sprintf("{rack: %d}", rack+1)
 	}
-	s.line("  brokers: [%s]", strings.Join(brokers, ", "))
+	s.writeLine("  brokers: [%s]", strings.Join(brokers, ", "))
 	return true
 }
 
-// assignment is a topic's own placement of its replicas, or nothing.
-func (s *swarmWriter) assignment(partitions, rf int) string {
-	if s.more == nil || !s.more.chance(0.4) {
+// randomAssignment returns a random explicit replica assignment for a topic, or "".
+func (s *scenarioGenerator) randomAssignment(partitions, rf int) string {
+	if s.extraSettings == nil || !s.extraSettings.chance(0.4) {
 		return ""
 	}
 	all := make([]string, partitions)
@@ -250,7 +251,7 @@ func (s *swarmWriter) assignment(partitions, rf int) string {
 			brokers[b] = b + 1
 		}
 		for k := range rf {
-			other := k + s.more.IntN(len(brokers)-k)
+			other := k + s.extraSettings.IntN(len(brokers)-k)
 			brokers[k], brokers[other] = brokers[other], brokers[k]
 		}
 		all[p] = strings.Join(strings.Fields(fmt.Sprint(brokers[:rf])), ", ")
@@ -258,112 +259,112 @@ func (s *swarmWriter) assignment(partitions, rf int) string {
 	return ", assignment: [" + strings.Join(all, ", ") + "]"
 }
 
-// topic writes topic number i.
-func (s *swarmWriter) topic(i int) {
+// writeTopic writes topic number i with random settings.
+func (s *scenarioGenerator) writeTopic(i int) {
 	partitions, rf := 1+s.IntN(8), 1+s.IntN(min(3, s.brokers))
 	if s.brokers >= 3 && s.chance(0.5) {
 		rf = 3
 	}
-	s.topics, s.rf = append(s.topics, partitions), append(s.rf, rf)
-	c := &swarmConfig{s: s}
-	c.maybe(0.7, "min.insync.replicas", "1", "2", "2", "3")
-	c.maybe(0.5, "unclean.leader.election.enable", "true", "false")
-	c.maybe(0.3, "retention.ms", "1000", "10000", "60000")
-	c.maybe(0.2, "retention.bytes", "1", "100000", "1000000")
-	c.maybe(0.3, "segment.ms", "500", "5000", "30000")
-	c.maybe(0.2, "flush.messages", "1", "7", "1000")
-	if s.limits != nil && s.limits.chance(0.4) {
-		c.set("max.message.bytes", s.limits.pick("500", "3000", "30000"))
+	s.partitionCounts, s.replicationFactors = append(s.partitionCounts, partitions), append(s.replicationFactors, rf)
+	c := &configBuilder{generator: s}
+	c.maybeSet(0.7, "min.insync.replicas", "1", "2", "2", "3")
+	c.maybeSet(0.5, "unclean.leader.election.enable", "true", "false")
+	c.maybeSet(0.3, "retention.ms", "1000", "10000", "60000")
+	c.maybeSet(0.2, "retention.bytes", "1", "100000", "1000000")
+	c.maybeSet(0.3, "segment.ms", "500", "5000", "30000")
+	c.maybeSet(0.2, "flush.messages", "1", "7", "1000")
+	if s.limitsAndTxns != nil && s.limitsAndTxns.chance(0.4) {
+		c.set("max.message.bytes", s.limitsAndTxns.pick("500", "3000", "30000"))
 	}
-	s.line("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}", i, partitions, rf, s.assignment(partitions, rf), c)
+	s.writeLine("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}", i, partitions, rf, s.randomAssignment(partitions, rf), c)
 }
 
-// producer writes producer number i: a Java or a franz-go client.
-func (s *swarmWriter) producer(i int) {
+// writeProducer writes producer number i, which uses either the Java or the franz-go client.
+func (s *scenarioGenerator) writeProducer(i int) {
 	java := s.chance(0.6)
-	s.line("  - name: p%d", i)
-	s.line("    topic: t%d", s.IntN(len(s.topics)))
-	s.line("    instances: %d", 1+s.IntN(3))
-	s.rate()
-	s.line("    record_size: %s", s.pick("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
+	s.writeLine("  - name: p%d", i)
+	s.writeLine("    topic: t%d", s.IntN(len(s.partitionCounts)))
+	s.writeLine("    instances: %d", 1+s.IntN(3))
+	s.writeRate()
+	s.writeLine("    record_size: %s", s.pick("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
 	arrivals := s.pick("poisson", "even")
 	if s.chance(0.3) {
-		s.line("    keys: {count: %d, skew: %s}", 1+s.IntN(100), s.pick("0", "0.9", "1.5"))
+		s.writeLine("    keys: {count: %d, skew: %s}", 1+s.IntN(100), s.pick("0", "0.9", "1.5"))
 	} else {
-		s.line("    partitioner: %s", s.pick("default", "avoid_under_replicated", "avoid_unavailable"))
+		s.writeLine("    partitioner: %s", s.pick("default", "avoid_under_replicated", "avoid_unavailable"))
 	}
 	acks := s.pick("0", "1", "all", "all")
-	if s.promises != nil && acks != "0" && s.promises.chance(0.3) {
+	if s.deliveryModes != nil && acks != "0" && s.deliveryModes.chance(0.3) {
 		arrivals = "after_ack"
 	}
-	s.line("    arrivals: %s", arrivals)
-	c := &swarmConfig{s: s}
+	s.writeLine("    arrivals: %s", arrivals)
+	c := &configBuilder{generator: s}
 	c.set("acks", acks)
-	c.maybe(0.3, "linger.ms", "0", "1", "50", "500")
-	c.maybe(0.2, "compression.type", "none", "lz4", "zstd")
+	c.maybeSet(0.3, "linger.ms", "0", "1", "50", "500")
+	c.maybeSet(0.2, "compression.type", "none", "lz4", "zstd")
 	if acks == "all" && s.chance(0.3) {
 		c.set("enable.idempotence", "false")
 	}
-	options := &swarmConfig{s: s}
+	options := &configBuilder{generator: s}
 	if java {
-		s.javaProducer(c)
+		s.addJavaProducerConfig(c)
 	} else {
-		c.maybe(0.3, "batch.size", "30000", "100000")
-		options.maybe(0.3, "max_buffered_records", "1", "10", "200")
-		options.maybe(0.2, "max_buffered_bytes", "30 KB", "100 KB")
-		options.maybe(0.3, "metadata_min_age", "50 ms", "1 s")
-		options.maybe(0.3, "record_delivery_timeout", "1 s", "3 s", "15 s")
-		options.maybe(0.3, "produce_request_timeout", "200 ms", "2 s", "30 s")
-		options.maybe(0.3, "retry_backoff", "10 ms", "1 s")
-		s.line("    client: franz-go")
-		s.line("    client_options: %s", options)
+		c.maybeSet(0.3, "batch.size", "30000", "100000")
+		options.maybeSet(0.3, "max_buffered_records", "1", "10", "200")
+		options.maybeSet(0.2, "max_buffered_bytes", "30 KB", "100 KB")
+		options.maybeSet(0.3, "metadata_min_age", "50 ms", "1 s")
+		options.maybeSet(0.3, "record_delivery_timeout", "1 s", "3 s", "15 s")
+		options.maybeSet(0.3, "produce_request_timeout", "200 ms", "2 s", "30 s")
+		options.maybeSet(0.3, "retry_backoff", "10 ms", "1 s")
+		s.writeLine("    client: franz-go")
+		s.writeLine("    client_options: %s", options)
 	}
-	if s.limits != nil && acks == "all" && !slices.Contains(c.entries, "enable.idempotence: false") && s.limits.chance(0.6) {
+	if s.limitsAndTxns != nil && acks == "all" && !slices.Contains(c.entries, "enable.idempotence: false") && s.limitsAndTxns.chance(0.6) {
 		c.set("transactional.id", "t")
-		c.set("transaction.timeout.ms", s.limits.pick("1000", "15000", "60000"))
+		c.set("transaction.timeout.ms", s.limitsAndTxns.pick("1000", "15000", "60000"))
 	}
-	s.line("    config: %s", c)
+	s.writeLine("    config: %s", c)
 }
 
-// javaProducer adds what only the Java client has.
-func (s *swarmWriter) javaProducer(c *swarmConfig) {
-	s.line("    client: java")
-	c.maybe(0.3, "batch.size", "0", "1000", "100000")
-	c.maybe(0.3, "buffer.memory", "100000", "500000")
-	c.maybe(0.3, "max.block.ms", "0", "100", "5000")
-	c.maybe(0.3, "max.in.flight.requests.per.connection", "1", "2", "5")
-	c.maybe(0.2, "partitioner.availability.timeout.ms", "0", "500")
-	c.maybe(0.2, "partitioner.adaptive.partitioning.enable", "true", "false")
-	c.maybe(0.2, "retries", "1", "3")
-	c.maybe(0.2, "metadata.max.age.ms", "1000", "20000")
-	c.millis(0.2, "retry.backoff.ms", time.Millisecond, time.Second)
+// addJavaProducerConfig adds random settings that exist only in the Java producer.
+func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
+	s.writeLine("    client: java")
+	c.maybeSet(0.3, "batch.size", "0", "1000", "100000")
+	c.maybeSet(0.3, "buffer.memory", "100000", "500000")
+	c.maybeSet(0.3, "max.block.ms", "0", "100", "5000")
+	c.maybeSet(0.3, "max.in.flight.requests.per.connection", "1", "2", "5")
+	c.maybeSet(0.2, "partitioner.availability.timeout.ms", "0", "500")
+	c.maybeSet(0.2, "partitioner.adaptive.partitioning.enable", "true", "false")
+	c.maybeSet(0.2, "retries", "1", "3")
+	c.maybeSet(0.2, "metadata.max.age.ms", "1000", "20000")
+	c.maybeSetMillis(0.2, "retry.backoff.ms", time.Millisecond, time.Second)
 	if s.chance(0.4) { // delivery.timeout.ms ≥ linger.ms + request.timeout.ms
-		request := s.between(200*time.Millisecond, 20*time.Second)
-		delivery := request + 500*time.Millisecond + s.between(0, 5*time.Second)
+		request := s.randomDuration(200*time.Millisecond, 20*time.Second)
+		delivery := request + 500*time.Millisecond + s.randomDuration(0, 5*time.Second)
 		c.set("request.timeout.ms", fmt.Sprint(request.Milliseconds()))
 		c.set("delivery.timeout.ms", fmt.Sprint(delivery.Milliseconds()))
 	}
-	if request, set := c.late(0.3, "request.timeout.ms", 20*time.Second, 2*time.Minute); set {
-		c.replace("delivery.timeout.ms", fmt.Sprint((request + s.more.between(time.Second, 3*time.Minute)).Milliseconds()))
+	if request, set := c.maybeOverrideMillis(0.3, "request.timeout.ms", 20*time.Second, 2*time.Minute); set {
+		c.replace("delivery.timeout.ms", fmt.Sprint((request + s.extraSettings.randomDuration(time.Second, 3*time.Minute)).Milliseconds()))
 	}
 }
 
-// rate writes a producer's rate: most are constant.
-func (s *swarmWriter) rate() {
+// writeRate writes a producer's rate, which is usually constant.
+func (s *scenarioGenerator) writeRate() {
 	switch n := 20 + s.IntN(100); {
 	case s.chance(0.7):
-		s.line("    rate: %d/s", n)
+		s.writeLine("    rate: %d/s", n)
 	case s.chance(0.5):
-		s.line("    rate: {shape: steps, steps: [{at: 0 s, rate: %d/s}, {at: 20 s, rate: %d/s}, {at: 40 s, rate: 10/s}]}", n, 3*n)
+		s.writeLine("    rate: {shape: steps, steps: [{at: 0 s, rate: %d/s}, {at: 20 s, rate: %d/s}, {at: 40 s, rate: 10/s}]}", n, 3*n)
 	default:
-		s.line("    rate: {shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 1 min}", n)
+		s.writeLine("    rate: {shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 1 min}", n)
 	}
 }
 
-// group writes consumer group number i.
-func (s *swarmWriter) group(i int) {
-	read := []int{s.IntN(len(s.topics))}
-	for t := range s.topics {
+// writeGroup writes consumer group number i with random settings.
+func (s *scenarioGenerator) writeGroup(i int) {
+	read := []int{s.IntN(len(s.partitionCounts))}
+	for t := range s.partitionCounts {
 		if t != read[0] && s.chance(0.3) {
 			read = append(read, t)
 		}
@@ -375,87 +376,89 @@ func (s *swarmWriter) group(i int) {
 	members := 1 + s.IntN(4)
 	s.groups, s.memberCount = append(s.groups, i), append(s.memberCount, members)
 	java := s.chance(0.6)
-	s.line("  - group: g%d", i)
-	s.line("    topics: [%s]", strings.Join(names, ", "))
-	s.line("    members: %d", members)
-	protocol, next := s.pick("eager", "cooperative"), s.next != nil && s.next.chance(0.7)
-	if next {
+	s.writeLine("  - group: g%d", i)
+	s.writeLine("    topics: [%s]", strings.Join(names, ", "))
+	s.writeLine("    members: %d", members)
+	protocol, usesConsumerProtocol := s.pick("eager", "cooperative"), s.consumerProtocol != nil && s.consumerProtocol.chance(0.7)
+	if usesConsumerProtocol {
 		protocol = "consumer"
 	}
-	s.line("    protocol: %s", protocol)
-	to := slices.Max(read) + 1 // so that none goes round
-	forwards := s.copies != nil && to < len(s.topics)
-	s.line("    processing: %s%s}", s.pick("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
-		"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"), s.failing(forwards))
-	promise := s.promise(forwards)
-	if commit := s.pick("after_processing", "after_each_poll", "before_processing"); promise == "" {
-		s.line("    commit: %s", commit)
+	s.writeLine("    protocol: %s", protocol)
+	to := slices.Max(read) + 1 // forward only to higher-numbered topics, to avoid cycles
+	forwards := s.forwarding != nil && to < len(s.partitionCounts)
+	s.writeLine("    processing: %s%s}", s.pick("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
+		"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"), s.randomFailureSettings(forwards))
+	delivery := s.randomDelivery(forwards)
+	if commit := s.pick("after_processing", "after_each_poll", "before_processing"); delivery == "" {
+		s.writeLine("    commit: %s", commit)
 	} else {
-		s.line("    delivery: %s", promise)
+		s.writeLine("    delivery: %s", delivery)
 	}
-	c := &swarmConfig{s: s}
-	c.millis(0.6, "session.timeout.ms", 6*time.Second, 20*time.Second)
-	c.millis(0.4, "heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second)
-	c.maybe(0.4, "max.poll.records", "1", "10", "100")
-	c.millis(0.3, "auto.commit.interval.ms", 200*time.Millisecond, 5*time.Second)
-	c.maybe(0.2, "fetch.min.bytes", "1", "10000", "1000000")
-	c.maybe(0.2, "fetch.max.bytes", "1", "10000")
-	c.maybe(0.2, "max.partition.fetch.bytes", "1", "3000")
-	c.millis(0.3, "fetch.max.wait.ms", 10*time.Millisecond, 2*time.Second)
-	c.maybe(0.6, "auto.offset.reset", "earliest", "latest", "none")
-	c.late(0.3, "auto.commit.interval.ms", 5*time.Second, time.Minute)
+	c := &configBuilder{generator: s}
+	c.maybeSetMillis(0.6, "session.timeout.ms", 6*time.Second, 20*time.Second)
+	c.maybeSetMillis(0.4, "heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second)
+	c.maybeSet(0.4, "max.poll.records", "1", "10", "100")
+	c.maybeSetMillis(0.3, "auto.commit.interval.ms", 200*time.Millisecond, 5*time.Second)
+	c.maybeSet(0.2, "fetch.min.bytes", "1", "10000", "1000000")
+	c.maybeSet(0.2, "fetch.max.bytes", "1", "10000")
+	c.maybeSet(0.2, "max.partition.fetch.bytes", "1", "3000")
+	c.maybeSetMillis(0.3, "fetch.max.wait.ms", 10*time.Millisecond, 2*time.Second)
+	c.maybeSet(0.6, "auto.offset.reset", "earliest", "latest", "none")
+	c.maybeOverrideMillis(0.3, "auto.commit.interval.ms", 5*time.Second, time.Minute)
 	if s.chance(0.3) {
 		c.set("group.instance.id", fmt.Sprintf("g%d", i))
 	}
-	if s.limits != nil && s.limits.chance(0.6) {
+	if s.limitsAndTxns != nil && s.limitsAndTxns.chance(0.6) {
 		c.set("isolation.level", "read_committed")
 	}
 	if protocol == "eager" {
-		c.maybe(0.4, "partition.assignment.strategy", "range", "sticky")
+		c.maybeSet(0.4, "partition.assignment.strategy", "range", "sticky")
 	}
 	if java {
-		s.line("    client: java")
-		c.millis(0.3, "max.poll.interval.ms", time.Second, time.Minute)
-		c.millis(0.2, "request.timeout.ms", time.Second, 30*time.Second)
+		s.writeLine("    client: java")
+		c.maybeSetMillis(0.3, "max.poll.interval.ms", time.Second, time.Minute)
+		c.maybeSetMillis(0.2, "request.timeout.ms", time.Second, 30*time.Second)
 	} else {
-		s.line("    client: franz-go")
-		options := &swarmConfig{s: s}
-		options.maybe(0.3, "metadata_min_age", "50 ms", "1 s")
-		options.maybe(0.3, "retry_backoff", "10 ms", "1 s")
-		s.line("    client_options: %s", options)
+		s.writeLine("    client: franz-go")
+		options := &configBuilder{generator: s}
+		options.maybeSet(0.3, "metadata_min_age", "50 ms", "1 s")
+		options.maybeSet(0.3, "retry_backoff", "10 ms", "1 s")
+		s.writeLine("    client_options: %s", options)
 	}
-	if next {
-		c.leaveToBroker(s.next, java)
+	if usesConsumerProtocol {
+		c.adaptToConsumerProtocol(s.consumerProtocol, java)
 	}
-	s.line("    config: %s", c)
+	s.writeLine("    config: %s", c)
 	if forwards {
-		s.line("    forward: t%d", s.copies.IntN(len(s.topics)-to)+to)
-		s.copies.writer(i, promise == "exactly_once")
+		s.writeLine("    forward: t%d", s.forwarding.IntN(len(s.partitionCounts)-to)+to)
+		s.forwarding.writeForwardingProducer(i, delivery == "exactly_once")
 	}
-	if s.sizes != nil {
-		s.line("    autoscaler: %s", s.sizes.autoscaler(members))
+	if s.autoscaling != nil {
+		s.writeLine("    autoscaler: %s", s.autoscaling.randomAutoscaler(members))
 	}
 }
 
-// failing is which records a group fails to process, and what it does then.
-func (s *swarmWriter) failing(forwards bool) string {
-	if s.failures == nil {
+// randomFailureSettings returns the YAML for a group's processing failures and its failure policy,
+// or "".
+func (s *scenarioGenerator) randomFailureSettings(forwards bool) string {
+	if s.processingFailures == nil {
 		return ""
 	}
-	f := s.failures
+	f := s.processingFailures
 	text := fmt.Sprintf(", failures: {share: %s, lasts: %s}", f.pick("0.01 %", "1 %", "20 %", "100 %"), f.pick("0 s", "300 ms", "20 s", "forever"))
-	aside := f.pick("dead_letter", "skip")
-	if forwards { // what is put aside has no copy
-		aside = "skip"
+	finalAction := f.pick("dead_letter", "skip")
+	if forwards { // a dead-lettered record would have no forwarded copy
+		finalAction = "skip"
 	} else if f.chance(0.4) {
-		return text + ", on_failure: retry_topic, retries: {after: " + f.pick("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " + f.pick("block", aside) + "}"
+		return text + ", on_failure: retry_topic, retries: {after: " + f.pick("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " + f.pick("block", finalAction) + "}"
 	}
-	return text + f.pick("", ", on_failure: "+aside, ", on_failure: block, retries: {after: [0 s, 1 s], then: "+aside+"}",
+	return text + f.pick("", ", on_failure: "+finalAction, ", on_failure: block, retries: {after: [0 s, 1 s], then: "+finalAction+"}",
 		", on_failure: block, retries: {after: [100 ms, 5 s], then: block}")
 }
 
-// leaveToBroker drops what members cannot set in the consumer protocol.
-func (c *swarmConfig) leaveToBroker(next *swarmWriter, java bool) {
+// adaptToConsumerProtocol removes the settings that the broker controls under KIP-848, and may
+// choose a server-side assignor.
+func (c *configBuilder) adaptToConsumerProtocol(next *scenarioGenerator, java bool) {
 	for _, name := range []string{"session.timeout.ms", "heartbeat.interval.ms"} {
 		c.drop(name)
 	}
@@ -464,41 +467,42 @@ func (c *swarmConfig) leaveToBroker(next *swarmWriter, java bool) {
 	}
 }
 
-// promise is a group's delivery, or nothing.
-func (s *swarmWriter) promise(forwards bool) string {
+// randomDelivery returns a random delivery guarantee for a group, or "" for none.
+func (s *scenarioGenerator) randomDelivery(forwards bool) string {
 	switch {
-	case s.promises == nil || s.promises.chance(0.3):
+	case s.deliveryModes == nil || s.deliveryModes.chance(0.3):
 		return ""
 	case forwards:
-		return s.promises.pick("at_most_once", "at_least_once", "exactly_once", "exactly_once")
+		return s.deliveryModes.pick("at_most_once", "at_least_once", "exactly_once", "exactly_once")
 	}
-	return s.promises.pick("at_most_once", "at_least_once")
+	return s.deliveryModes.pick("at_most_once", "at_least_once")
 }
 
-// writer writes the settings with which a group copies.
-func (s *swarmWriter) writer(group int, transactional bool) {
-	c := &swarmConfig{s: s}
+// writeForwardingProducer writes the settings of the producer through which a group forwards
+// records.
+func (s *scenarioGenerator) writeForwardingProducer(group int, transactional bool) {
+	c := &configBuilder{generator: s}
 	if transactional {
-		c.maybe(0.5, "transaction.timeout.ms", "1000", "15000")
+		c.maybeSet(0.5, "transaction.timeout.ms", "1000", "15000")
 	} else {
-		c.maybe(0.5, "acks", "0", "1", "all")
+		c.maybeSet(0.5, "acks", "0", "1", "all")
 	}
-	c.maybe(0.3, "linger.ms", "0", "50")
+	c.maybeSet(0.3, "linger.ms", "0", "50")
 	if s.chance(0.4) {
-		s.line("  - {name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}", group, c, s.pick("1", "100", "10000"))
+		s.writeLine("  - {name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}", group, c, s.pick("1", "100", "10000"))
 		return
 	}
-	c.maybe(0.5, "buffer.memory", "50000", "1000000")
-	c.maybe(0.3, "max.request.size", "2000", "100000")
-	s.line("  - {name: g%d, client: java, config: %s}", group, c)
+	c.maybeSet(0.5, "buffer.memory", "50000", "1000000")
+	c.maybeSet(0.3, "max.request.size", "2000", "100000")
+	s.writeLine("  - {name: g%d, client: java, config: %s}", group, c)
 }
 
-// autoscaler changes a group's size often.
-func (s *swarmWriter) autoscaler(members int) string {
+// randomAutoscaler returns the YAML for an autoscaler that changes a group's size frequently.
+func (s *scenarioGenerator) randomAutoscaler(members int) string {
 	rules := s.pick("kind: keda, cooldown_period: 10 s, polling_interval: 5 s",
 		"kind: threshold, metric: lag, scale_up_above: 20, scale_down_below: 5, cooldown: 0 s",
 		"kind: threshold, metric: cpu, scale_up_above: 50 %, scale_down_below: 40 %, increment: 3, decrement: 2, cooldown: 5 s",
 		"kind: target_tracking, metric: records_per_second, target: 10/s, high_points: 1, low_points: 1, scale_out_cooldown: 0 s, scale_in_cooldown: 0 s")
 	return fmt.Sprintf("{%s, min: 1, max: %d, interval: %s, startup: %s}", rules, members+s.IntN(6),
-		swarmTime(s.between(time.Second, 10*time.Second)), swarmTime(s.between(0, 15*time.Second)))
+		formatMillis(s.randomDuration(time.Second, 10*time.Second)), formatMillis(s.randomDuration(0, 15*time.Second)))
 }

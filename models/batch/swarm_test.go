@@ -38,23 +38,23 @@ func swarmFlag[T any](name string) T {
 	return flag.Lookup(name).Value.(flag.Getter).Get().(T)
 }
 
-// swarmHours is how much the swarm simulates. Of the bugs in internal/mutation that it is
-// to notice it needs 3 hours at the most.
+// swarmHours returns how many hours the swarm tests simulate. Three hours are enough to catch the
+// bugs in internal/mutation that they are meant to find.
 func swarmHours() float64 {
 	if hours := swarmFlag[float64]("swarm.hours"); hours > 0 {
 		return hours
 	}
-	return effort.Choose(0.25, 3, 200)
+	return effort.ByTestMode(0.25, 3, 200)
 }
 
-// TestSwarm runs random scenarios with random faults, each for a few simulated
-// minutes. Every invariant is checked in every run, conservation at its end, and that
-// nothing cost more than its scenario can (guarantee.Bounds); one run in sixteen is done twice and must be the same twice.
+// TestSwarm runs random scenarios with random faults, each for a few simulated minutes. Every run
+// must satisfy all invariants, account for every record and stay within the scenario's worst-case
+// bounds (guarantee.Bounds). One run in sixteen is repeated to check determinism.
 func TestSwarm(t *testing.T) {
 	if seed := swarmFlag[uint64]("swarm.seed"); seed != 0 {
 		text, _ := swarmScenario(seed)
 		t.Logf("the scenario:\n%s", text)
-		if err := runSwarm(text, true); err != nil {
+		if err := checkSwarmScenario(text, true); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		return
@@ -77,45 +77,48 @@ func TestSwarm(t *testing.T) {
 	}
 }
 
-// TestSwarmWithinBounds runs the swarm's scenarios with one fault each: that costs no more than is said of it.
-func TestSwarmWithinBounds(t *testing.T) {
-	effort.Slow(t)
+// TestSwarmSingleFaultsStayWithinBounds runs the swarm's scenarios with one fault each, and checks
+// that no fault has more impact than its worst-case bound.
+func TestSwarmSingleFaultsStayWithinBounds(t *testing.T) {
+	effort.SkipIfShort(t)
 	first := swarmFlag[uint64]("swarm.first")
-	for _, f := range runSeeds(first, first+max(5, uint64(6*swarmHours())), swarmOfOne) {
-		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, swarmOfOne(f.seed))
+	for _, f := range runSeeds(first, first+max(5, uint64(6*swarmHours())), singleFaultSwarmScenario) {
+		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, singleFaultSwarmScenario(f.seed))
 	}
 }
 
-// TestRetentionDeletesWhatNobodyElseHas: records wait at their producer through a cut, for longer than retention keeps
-// them. The new leader acknowledges and deletes them before the old one, which has others at those offsets, hears of it.
-func TestRetentionDeletesWhatNobodyElseHas(t *testing.T) {
-	effort.Slow(t)
+// TestRetentionOnNewLeaderWhileZombieHoldsSameOffsets is a regression test. During a network
+// partition, records wait in their producer for longer than the retention time. The new leader
+// acknowledges and deletes them before the old leader, which has other records at those offsets,
+// learns of the leader change.
+func TestRetentionOnNewLeaderWhileZombieHoldsSameOffsets(t *testing.T) {
+	effort.SkipIfShort(t)
 	const seed = 1006
-	if err := runSwarm(swarmOfOne(seed), false); err != nil {
+	if err := checkSwarmScenario(singleFaultSwarmScenario(seed), false); err != nil {
 		t.Errorf("seed %d: %v", seed, err)
 	}
 }
 
-// swarmOfOne is the scenario of a seed with one of its faults alone, so that the
-// figures speak, which hold where nothing else is at work.
-func swarmOfOne(seed uint64) string {
+// singleFaultSwarmScenario returns a seed's scenario with only one of its faults, so that the
+// bounds that assume a single fault apply.
+func singleFaultSwarmScenario(seed uint64) string {
 	text, _ := swarmScenario(seed)
-	head, faults, some := strings.Cut(text, "faults:\n")
-	if !some {
+	head, faults, found := strings.Cut(text, "faults:\n")
+	if !found {
 		return text
 	}
 	lines := strings.SplitAfter(strings.TrimSuffix(faults, "\n"), "\n")
 	return head + "faults:\n" + strings.TrimSuffix(lines[seed%uint64(len(lines))], "\n") + "\n"
 }
 
-// A swarmFailure is a seed whose run broke something.
+// A swarmFailure is a seed whose run failed, with its error.
 type swarmFailure struct {
 	seed uint64
 	err  error
 }
 
-// runSeeds runs the seeds first..last-1 on as many workers as Go may use, until
-// enough have failed, and returns what failed, by seed.
+// runSeeds runs the seeds in [first, last) on GOMAXPROCS workers, and stops early after
+// -swarm.failures failures. It returns the failures sorted by seed.
 func runSeeds(first, last uint64, scenario func(seed uint64) string) []swarmFailure {
 	seeds := make(chan uint64)
 	var mu sync.Mutex
@@ -124,7 +127,7 @@ func runSeeds(first, last uint64, scenario func(seed uint64) string) []swarmFail
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
 			for seed := range seeds {
-				if err := runSwarm(scenario(seed), seed%16 == 0); err != nil {
+				if err := checkSwarmScenario(scenario(seed), seed%16 == 0); err != nil {
 					mu.Lock()
 					failures = append(failures, swarmFailure{seed, err})
 					mu.Unlock()
@@ -132,11 +135,11 @@ func runSeeds(first, last uint64, scenario func(seed uint64) string) []swarmFail
 			}
 		})
 	}
-	most := swarmFlag[int]("swarm.failures")
+	maxFailures := swarmFlag[int]("swarm.failures")
 	enough := func() bool {
 		mu.Lock()
 		defer mu.Unlock()
-		return len(failures) >= most
+		return len(failures) >= maxFailures
 	}
 	for seed := first; seed < last && !enough(); seed++ {
 		seeds <- seed
@@ -147,30 +150,31 @@ func runSeeds(first, last uint64, scenario func(seed uint64) string) []swarmFail
 	return failures
 }
 
-// A patience is a context that ends when a run has had too many events: a run
-// that never gets on is told from a long one by them, and not by the clock. The
-// runner asks every checkEvery events.
-type patience struct {
+// An eventBudgetContext is a context that ends after a run has processed too many events. This
+// detects a stuck run without relying on wall-clock time. The runner calls Err at a fixed interval
+// of events.
+type eventBudgetContext struct {
 	context.Context
-	left int
+	remainingChecks int
 }
 
 var errStuck = errors.New("too many events for its simulated time: it is stuck")
 
-func (p *patience) Err() error {
-	p.left--
-	if p.left < 0 {
+func (p *eventBudgetContext) Err() error {
+	p.remainingChecks--
+	if p.remainingChecks < 0 {
 		return errStuck
 	}
 	return nil
 }
 
-// mostEvents bounds the events of a simulated second: an order of magnitude more
-// than the busiest of these scenarios has.
-const mostEvents = 200_000
+// maxEventsPerSecond is the event budget per simulated second, an order of magnitude more than the
+// busiest swarm scenario needs.
+const maxEventsPerSecond = 200_000
 
-// runSwarm runs a scenario; twice where it must be the same twice.
-func runSwarm(text string, twice bool) (err error) {
+// checkSwarmScenario runs a scenario and returns any failure. If twice is true, it runs the
+// scenario again and requires identical results.
+func checkSwarmScenario(text string, twice bool) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
@@ -180,26 +184,26 @@ func runSwarm(text string, twice bool) (err error) {
 	if len(problems) > 0 {
 		return fmt.Errorf("the scenario is invalid: %v", problems)
 	}
-	if len(spec.UnsupportedBy(scenario.BatchPlane)) > 0 {
+	if len(spec.UnsupportedBy(scenario.BatchModel)) > 0 {
 		return fmt.Errorf("the scenario is not supported: %v", spec.Unsupported)
 	}
-	plane, err := New(spec)
+	model, err := New(spec)
 	if err != nil {
 		return err
 	}
-	runner := plane.NewRunner()
-	one, err := swarmRun(runner, spec)
+	runner := model.NewRunner()
+	one, err := runWithEventBudget(runner, spec)
 	if err != nil || !twice {
 		return err
 	}
-	again, err := swarmRun(runner, spec) // with the memory of the first
+	again, err := runWithEventBudget(runner, spec) // reuses the first run's memory
 	if err != nil {
 		return fmt.Errorf("the second run only: %w", err)
 	}
 	if one.Fingerprint != again.Fingerprint {
 		return fmt.Errorf("the same seed gave the fingerprints %x and %x", one.Fingerprint, again.Fingerprint)
 	}
-	a, b := sheetText(one), sheetText(again)
+	a, b := resultLines(one), resultLines(again)
 	for i := range a {
 		if a[i] != b[i] {
 			return fmt.Errorf("the same seed gave two results:\n%s\n%s", a[i], b[i])
@@ -208,24 +212,25 @@ func runSwarm(text string, twice bool) (err error) {
 	return nil
 }
 
-func swarmRun(r *Runner, spec *scenario.Spec) (result.Replication, error) {
-	whole := prologue + spec.Duration + spec.Drain
-	ctx := &patience{context.Background(), 10 + int(whole.Seconds()*mostEvents)/checkEvery}
+func runWithEventBudget(r *Runner, spec *scenario.Spec) (result.Replication, error) {
+	totalTime := prologueDuration + spec.Duration + spec.Drain
+	ctx := &eventBudgetContext{context.Background(), 10 + int(totalTime.Seconds()*maxEventsPerSecond)/eventsPerContextCheck}
 	out, err := r.Run(ctx, 0)
 	if err != nil {
 		return out, err
 	}
-	return out, beyondBounds(spec, out)
+	return out, checkGuaranteedBounds(spec, out)
 }
 
-// beyondBounds says where a run cost more than its scenario can. What its own faults can have cost
-// (loss.bound.acked) lies in between.
-func beyondBounds(spec *scenario.Spec, run result.Replication) error {
+// checkGuaranteedBounds returns an error if a run exceeds one of its scenario's worst-case bounds.
+// The bound for the run's actual faults (loss.bound.acked) must lie between its loss and the
+// scenario's bound.
+func checkGuaranteedBounds(spec *scenario.Spec, run result.Replication) error {
 	for _, b := range guarantee.Bounds(spec) {
 		for i := range run.Observations {
 			o := &run.Observations[i]
-			exceeded := o.Name == b.Metric && b.Exceeded(o.Value) ||
-				o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.Exceeded(o.Value-4*arrivalDeviation(spec, b.Value))
+			exceeded := o.Name == b.Metric && b.IsExceededBy(o.Value) ||
+				o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.IsExceededBy(o.Value-4*arrivalDeviation(spec, b.Value))
 			if o.Observed && exceeded {
 				return fmt.Errorf("%s is %.6g, and the scenario's bound is %.6g: %+v", o.Name, o.Value, b.Value, b.Terms)
 			}
@@ -234,10 +239,11 @@ func beyondBounds(spec *scenario.Spec, run result.Replication) error {
 	return nil
 }
 
-// arrivalDeviation is the standard deviation of the number of records that some partitions receive in a time
-// window, given its mean. loss.bound.acked counts the records that arrived, and the scenario's bound is their mean.
-// Records with keys arrive one by one. Without keys, a producer sends a series of records to the same partition:
-// batch.size in Java, and 64 KiB in franz-go.
+// arrivalDeviation returns the standard deviation of the number of records that a set of partitions
+// receives in a time window, given its mean. loss.bound.acked counts the records that arrived,
+// whereas the scenario's bound is their mean. Keyed records arrive independently. Without keys, a
+// producer sends a series of records to the same partition: batch.size in Java, and 64 KiB in
+// franz-go.
 func arrivalDeviation(spec *scenario.Spec, mean float64) float64 {
 	series := 1.0
 	for i := range spec.Producers {
@@ -252,8 +258,9 @@ func arrivalDeviation(spec *scenario.Spec, mean float64) float64 {
 	return math.Sqrt(mean * series)
 }
 
-// sheetText is what a replication observed, in words that can be compared.
-func sheetText(r result.Replication) []string {
+// resultLines formats a replication's observations, series and warnings as lines of text for
+// comparison.
+func resultLines(r result.Replication) []string {
 	var lines []string
 	for _, o := range r.Observations {
 		line := fmt.Sprint(o.Name, " ", o.Observed, " ", o.Value, " ", o.Numerator, " ", o.Denominator)

@@ -11,133 +11,132 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A plan is what all replications of a scenario share: the cast and its
-// numbering. It is read only.
+// A topology lists and numbers the nodes, topics, partitions and clients of a scenario. It is
+// shared by all replications and is read-only.
 //
-// Nodes are numbered brokers first (0..), then dedicated controllers, then
-// producer instances, then group members. In combined mode the controllers are
-// the brokers themselves.
-type plan struct {
-	given       *scenario.Spec // as its author has it
-	spec        *scenario.Spec // withWriters
-	own         int            // producers of the scenario; those of groups follow
-	cluster     *scenario.Cluster
-	brokers     int
-	servers     int   // brokers and dedicated controllers
-	voters      []int // node of each controller
-	combined    bool
-	topics      []topicPlan // the scenario's, then __consumer_offsets if there is one
-	partitions  []partitionPlan
-	producers   []producerPlan // one an instance
-	members     []memberPlan   // one a group member
-	groups      []groupPlan
-	offsets     int // index of __consumer_offsets in topics, or -1 if no group needs it or it cannot be made
-	replicas    int
-	producerAt  int // node of the first producer instance
-	memberAt    int // node of the first member
-	nodes       int
-	readings    int // pairs of a group and a topic that it reads
-	brokerRacks []string
-	splits      bool                                    // maySplit, or records are copied: their sizes are kept
-	looks       int64                                   // ticks from one look at all invariants to the next
-	disks       bool                                    // some have a size
-	moves       []scenario.Reassignment[kafka.BrokerID] // of one run
+// Nodes are numbered from 0: brokers first, then dedicated controllers, then producer instances,
+// then group members. In combined mode the controllers are the brokers themselves.
+type topology struct {
+	originalSpec      *scenario.Spec // the scenario as written
+	spec              *scenario.Spec // the scenario extended by withGroupProducers
+	scenarioProducers int            // number of producers in the scenario; group producers follow them
+	cluster           *scenario.Cluster
+	brokerCount       int
+	serverCount       int   // number of brokers plus dedicated controllers
+	voters            []int // node ID of each controller
+	combinedMode      bool
+	topics            []topicInfo // the scenario's topics, followed by retry and internal topics
+	partitions        []partitionInfo
+	producers         []producerInfo // one entry per producer instance
+	members           []memberInfo   // one entry per group member
+	groups            []groupInfo
+	offsetsTopic      int // index of __consumer_offsets in topics; -1 if it is unused or cannot be created
+	replicaCount      int
+	firstProducerNode int // node ID of the first producer instance
+	firstMemberNode   int // node ID of the first group member
+	nodeCount         int
+	subscriptionCount int // number of (group, topic) pairs
+	brokerRacks       []string
+	keepsRecordSizes  bool                                    // record sizes are stored because batches may be split or records forwarded
+	ticksPerCheck     int64                                   // sampling ticks between two full invariant checks
+	hasDiskLimits     bool                                    // at least one broker has a disk of limited size
+	reassignments     []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
 }
 
-// A topicPlan is a topic and where its partitions stand.
-type topicPlan struct {
-	name      string
-	internal  bool
-	first     kafka.PartitionID
-	count     int // with those that a fault adds
-	created   int // there from the start
-	rf        int
-	config    scenario.TopicConfig
-	groupBits uint32 // groups that read it: bit of groupPlan.bit
-	readers   []topicReader
-	writers   int // producer instances
-	// minISRChanges is whether a fault of the scenario changes min.insync.replicas.
+// A topicInfo describes a topic and the range of partition IDs that it occupies.
+type topicInfo struct {
+	name              string
+	internal          bool
+	firstPartition    kafka.PartitionID
+	partitionCount    int // includes partitions that a fault adds later
+	initialPartitions int // number of partitions at the start of the run
+	replicationFactor int
+	config            scenario.TopicConfig
+	groupMask         uint32 // one bit per subscribed group (groupInfo.bit)
+	subscribers       []topicSubscriber
+	producerCount     int // number of producer instances that write to the topic
+	// minISRChanges reports whether a fault in the scenario changes min.insync.replicas.
 	minISRChanges bool
-	assigned      [][]int
-	// lives maps the partitions of an internal topic to those that some client
-	// uses; only they are simulated.
-	lives []int
-	whole int // how many it has
+	assignment    [][]int
+	// usedPartitions lists the partition numbers of an internal topic that some client uses. Only
+	// those partitions are simulated.
+	usedPartitions       []int
+	configuredPartitions int // full partition count of an internal topic
 }
 
-// A topicReader is a group that reads a topic.
-type topicReader struct {
-	group int
-	flat  int32 // where the topic's first partition stands in the group's flat list
+// A topicSubscriber is a group that consumes a topic.
+type topicSubscriber struct {
+	group               int
+	firstGroupPartition int32 // index of the topic's first partition in groupInfo.partitions
 }
 
-// A partitionPlan is one partition of one topic.
-type partitionPlan struct {
-	topic   int
-	number  int // in its topic
-	replica int // id of its first replica
+// A partitionInfo describes one partition of a topic.
+type partitionInfo struct {
+	topic        int
+	number       int // partition number within the topic
+	firstReplica int // replicaID of the partition's first replica
 }
 
-// A producerPlan is one producer instance.
-type producerPlan struct {
-	producer int // index in the spec
-	instance int
-	writer   int // 0.. among those of its topic
-	rack     string
-	member   memberID          // whose copies it writes; -1: it has records of its own
-	log      kafka.PartitionID // of __transaction_state, which has its transactions; -1: it has none
+// A producerInfo describes one producer instance.
+type producerInfo struct {
+	specIndex         int // index into Spec.Producers
+	instance          int
+	indexInTopic      int // index among the producer instances of the same topic
+	rack              string
+	member            memberID          // consumer whose records this instance forwards, or -1
+	txnStatePartition kafka.PartitionID // partition of __transaction_state; -1 if not transactional
 }
 
-// A memberPlan is one group member.
-type memberPlan struct {
-	group  int
-	member int // 0.. in its group
-	rack   string
-	writer producerID // of its copies; -1: it copies nothing
+// A memberInfo describes one consumer group member.
+type memberInfo struct {
+	group        int
+	indexInGroup int // counted from 0
+	rack         string
+	producer     producerID // producer instance that forwards the member's records, or -1
 }
 
-// A groupPlan is one consumer group.
-type groupPlan struct {
-	first      int           // member
-	count      int           // that there may be
-	grows      bool          // a topic of it gets partitions during the run
-	migrates   time.Duration // Spec.MigratesAt
-	bit        uint          // of its mark in a record, unique among the groups of each topic
-	partitions []partitionOf // the group's flat list
-	given      int           // of them, those of the scenario's topics; behind them are those of its retry topic
-	offsets    int           // index of its partition in topicPlan.lives
-	reading    int           // number of its reading of its first topic; the others follow
-	pairs      int           // of a partition and a producer instance that writes to its topic
+// A groupInfo describes one consumer group.
+type groupInfo struct {
+	firstMember       int                   // memberID of the group's first member
+	maxMembers        int                   // largest size that the group can reach
+	gainsPartitions   bool                  // a subscribed topic gains partitions during the run
+	migratesAt        time.Duration         // result of Spec.ProtocolMigrationTime
+	bit               uint                  // bit in record.processedBy, unique among the groups of each topic
+	partitions        []subscribedPartition // all partitions that the group consumes, indexed by groupPartitionID
+	sourcePartitions  int                   // number of partitions of scenario topics; retry topic partitions follow them
+	offsetsPartition  int                   // index into usedPartitions of __consumer_offsets
+	firstSubscription int                   // subscription index of the group's first topic; its other topics follow
+	orderingPairs     int                   // number of (partition, producer instance) pairs whose order is tracked
 }
 
-// A partitionOf is an entry of a group's flat list of partitions.
-type partitionOf struct {
-	partition kafka.PartitionID
-	reading   int // of its topic by the group
-	pair      int // of it and its topic's first writer; the others follow
+// A subscribedPartition is an entry in the list of partitions that a group consumes.
+type subscribedPartition struct {
+	partition         kafka.PartitionID
+	subscription      int // index of the (group, topic) pair
+	firstOrderingPair int // pair index for the topic's first producer instance; the others follow
 }
 
-// maxGroupsPerTopic is how many marks fit into a record.
+// maxGroupsPerTopic is the number of bits in record.processedBy.
 const maxGroupsPerTopic = 32
 
-// newPlan numbers the cast of spec.
-func newPlan(spec *scenario.Spec) (*plan, error) {
+// newTopology numbers the nodes, topics, partitions and clients of spec.
+func newTopology(spec *scenario.Spec) (*topology, error) {
 	c := &spec.Clusters[0]
-	p := &plan{given: spec, spec: withWriters(spec), own: len(spec.Producers), cluster: c, brokers: len(c.Brokers), offsets: -1}
-	p.combined = c.Controllers == 0
-	p.servers = p.brokers + c.Controllers
-	if p.combined {
+	p := &topology{originalSpec: spec, spec: withGroupProducers(spec), scenarioProducers: len(spec.Producers), cluster: c, brokerCount: len(c.Brokers), offsetsTopic: -1}
+	p.combinedMode = c.Controllers == 0
+	p.serverCount = p.brokerCount + c.Controllers
+	if p.combinedMode {
 		p.voters = c.VotingBrokers()
 	}
 	for i := range c.Controllers {
-		p.voters = append(p.voters, p.brokers+i)
+		p.voters = append(p.voters, p.brokerCount+i)
 	}
 	for i := range c.Brokers {
 		p.brokerRacks = append(p.brokerRacks, c.Brokers[i].Rack)
 	}
 	for i := range p.spec.Topics {
 		t := &p.spec.Topics[i]
-		p.addTopic(topicPlan{name: t.Name, count: grown(p.spec, i), created: t.Partitions, rf: t.ReplicationFactor, config: t.Config, assigned: t.Assignment})
+		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitions: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config, assignment: t.Assignment})
 	}
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
@@ -146,66 +145,66 @@ func newPlan(spec *scenario.Spec) (*plan, error) {
 			}
 		}
 	}
-	p.disks = spec.DisksHaveSize()
-	p.splits = p.maySplit() || len(p.spec.Producers) > p.own
+	p.hasDiskLimits = spec.HasDiskCapacityLimit()
+	p.keepsRecordSizes = p.maySplitBatches() || len(p.spec.Producers) > p.scenarioProducers
 	if err := p.addClients(); err != nil {
 		return nil, err
 	}
-	ticks := int64((spec.Duration + spec.Drain) / tickStep)
-	p.looks = min(1+ticks*int64(len(p.partitions))/mostLooks, int64(time.Second/tickStep))
+	ticks := int64((spec.Duration + spec.Drain) / sampleInterval)
+	p.ticksPerCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionChecks, int64(time.Second/sampleInterval))
 	return p, nil
 }
 
-// mostLooks is how often a run looks at the invariants of partitions: in long runs of many partitions, where
-// little happens, it would do nothing else. It looks each second at least.
-const mostLooks = 2_000_000
+// maxPartitionChecks limits the number of per-partition invariant checks in a run. Without a limit,
+// the checks would dominate long, mostly idle runs with many partitions. They still run at least
+// once per simulated second.
+const maxPartitionChecks = 2_000_000
 
-// of is the plan of the run with this seed, whose random faults are drawn.
-func (p *plan) of(seed uint64) *plan {
+// forSeed returns a copy of the topology whose spec includes the random faults drawn for seed.
+func (p *topology) forSeed(seed uint64) *topology {
 	run := *p
-	run.spec = failures.Of(p.spec, seed)
+	run.spec = failures.Draw(p.spec, seed)
 	return &run
 }
 
-// addTopic numbers a topic's partitions and replicas.
-func (p *plan) addTopic(t topicPlan) {
-	t.first = kafka.PartitionID(len(p.partitions))
-	for i := range t.count {
-		p.partitions = append(p.partitions, partitionPlan{topic: len(p.topics), number: i, replica: p.replicas})
-		p.replicas += t.rf
+// addTopic appends a topic and assigns IDs to its partitions and replicas.
+func (p *topology) addTopic(t topicInfo) {
+	t.firstPartition = kafka.PartitionID(len(p.partitions))
+	for i := range t.partitionCount {
+		p.partitions = append(p.partitions, partitionInfo{topic: len(p.topics), number: i, firstReplica: p.replicaCount})
+		p.replicaCount += t.replicationFactor
 	}
 	p.topics = append(p.topics, t)
 }
 
-// addClients numbers producer instances, groups and members, and adds the
-// partitions of __consumer_offsets that the groups use. Clients are spread over
-// the racks in turn.
-func (p *plan) addClients() error {
+// addClients numbers the producer instances, groups and members, and adds the partitions of
+// __consumer_offsets that the groups use. Clients are assigned to racks round-robin.
+func (p *topology) addClients() error {
 	for i := range p.spec.Producers {
 		topic := &p.topics[p.spec.Producers[i].Topic]
 		for n := range p.spec.Producers[i].Instances {
-			p.producers = append(p.producers, producerPlan{producer: i, instance: n, writer: topic.writers, rack: p.brokerRacks[n%p.brokers], member: -1})
-			topic.writers++
+			p.producers = append(p.producers, producerInfo{specIndex: i, instance: n, indexInTopic: topic.producerCount, rack: p.brokerRacks[n%p.brokerCount], member: -1})
+			topic.producerCount++
 		}
 	}
 	config := &p.cluster.Config
-	var lives []int
+	var usedPartitions []int
 	for i := range p.spec.Groups {
 		g := &p.spec.Groups[i]
-		gp := groupPlan{first: len(p.members), count: g.MostMembers(), migrates: p.spec.MigratesAt(i)}
-		for n := range gp.count {
-			p.members = append(p.members, memberPlan{group: i, member: n, rack: p.brokerRacks[n%p.brokers], writer: -1})
+		gp := groupInfo{firstMember: len(p.members), maxMembers: g.MaxMembers(), migratesAt: p.spec.ProtocolMigrationTime(i)}
+		for n := range gp.maxMembers {
+			p.members = append(p.members, memberInfo{group: i, indexInGroup: n, rack: p.brokerRacks[n%p.brokerCount], producer: -1})
 		}
 		if err := p.subscribe(g, &gp); err != nil {
 			return err
 		}
-		gp.offsets = livesAt(&lives, partitionOfName(g.Name, config.OffsetsPartitions))
+		gp.offsetsPartition = addUsedPartition(&usedPartitions, coordinatorPartitionFor(g.Name, config.OffsetsPartitions))
 		p.groups = append(p.groups, gp)
 	}
-	if len(lives) > 0 && p.cluster.GroupsStart() {
-		p.offsets = len(p.topics)
-		p.addTopic(topicPlan{
-			name: "__consumer_offsets", internal: true, count: len(lives), created: len(lives), rf: config.OffsetsReplicationFactor, lives: lives, whole: config.OffsetsPartitions,
+	if len(usedPartitions) > 0 && p.cluster.CanCreateOffsetsTopic() {
+		p.offsetsTopic = len(p.topics)
+		p.addTopic(topicInfo{
+			name: "__consumer_offsets", internal: true, partitionCount: len(usedPartitions), initialPartitions: len(usedPartitions), replicationFactor: config.OffsetsReplicationFactor, usedPartitions: usedPartitions, configuredPartitions: config.OffsetsPartitions,
 			config: scenario.TopicConfig{
 				MinInsyncReplicas: config.OffsetsMinInsyncReplicas, UncleanElection: config.OffsetsUncleanElection,
 				RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded, SegmentBytes: 100 << 20,
@@ -213,85 +212,85 @@ func (p *plan) addClients() error {
 			},
 		})
 	}
-	p.transactionLog()
-	p.pairWriters()
-	p.producerAt = p.servers
-	p.memberAt = p.producerAt + len(p.producers)
-	p.nodes = p.memberAt + len(p.members)
+	p.addTransactionStateTopic()
+	p.pairMembersWithProducers()
+	p.firstProducerNode = p.serverCount
+	p.firstMemberNode = p.firstProducerNode + len(p.producers)
+	p.nodeCount = p.firstMemberNode + len(p.members)
 	return nil
 }
 
-// subscribe gives a group its flat list of partitions and its mark.
-func (p *plan) subscribe(g *scenario.Group, gp *groupPlan) error {
-	var taken uint32
+// subscribe builds a group's list of partitions and assigns the group a bit in record.processedBy.
+func (p *topology) subscribe(g *scenario.Group, gp *groupInfo) error {
+	var usedBits uint32
 	for _, t := range g.Topics {
-		taken |= p.topics[t].groupBits
+		usedBits |= p.topics[t].groupMask
 	}
-	for gp.bit < maxGroupsPerTopic && taken&(1<<gp.bit) != 0 {
+	for gp.bit < maxGroupsPerTopic && usedBits&(1<<gp.bit) != 0 {
 		gp.bit++
 	}
 	if gp.bit == maxGroupsPerTopic {
 		return fmt.Errorf("not yet supported: more than %d groups that share a topic (group %s)", maxGroupsPerTopic, g.Name)
 	}
-	gp.reading = p.readings
+	gp.firstSubscription = p.subscriptionCount
 	for _, t := range g.Topics {
 		topic := &p.topics[t]
-		topic.groupBits |= 1 << gp.bit
-		gp.grows = gp.grows || topic.grows()
-		topic.readers = append(topic.readers, topicReader{len(p.groups), int32(len(gp.partitions))})
-		for i := range topic.count {
-			gp.partitions = append(gp.partitions, partitionOf{topic.first + kafka.PartitionID(i), p.readings, gp.pairs})
-			gp.pairs += topic.writers
+		topic.groupMask |= 1 << gp.bit
+		gp.gainsPartitions = gp.gainsPartitions || topic.gainsPartitions()
+		topic.subscribers = append(topic.subscribers, topicSubscriber{len(p.groups), int32(len(gp.partitions))})
+		for i := range topic.partitionCount {
+			gp.partitions = append(gp.partitions, subscribedPartition{topic.firstPartition + kafka.PartitionID(i), p.subscriptionCount, gp.orderingPairs})
+			gp.orderingPairs += topic.producerCount
 		}
-		if t < len(p.given.Topics) {
-			gp.given = len(gp.partitions)
+		if t < len(p.originalSpec.Topics) {
+			gp.sourcePartitions = len(gp.partitions)
 		}
-		p.readings++
+		p.subscriptionCount++
 	}
 	return nil
 }
 
-// partitionOfName is the partition of __consumer_offsets of a group, and that of __transaction_state of a
-// transactional.id: abs(hashCode of the name) mod partitions (GroupCoordinatorService.partitionFor,
-// TransactionStateManager.partitionFor).
-func partitionOfName(name string, partitions int) int {
+// coordinatorPartitionFor returns the __consumer_offsets partition of a group ID, or the
+// __transaction_state partition of a transactional.id: abs(name.hashCode()) mod partitions
+// (GroupCoordinatorService.partitionFor, TransactionStateManager.partitionFor).
+func coordinatorPartitionFor(name string, partitions int) int {
 	return int(javaHash(name)&0x7fffffff) % partitions
 }
 
-// assignments draws the replica placement of one replication: Kafka's own where
-// the scenario gives none. The draws of a topic depend on its name only. Broker
-// indices count from 0.
-func (p *plan) assignments(seed uint64) [][]kafka.BrokerID {
+// drawAssignments returns the replica assignment of every partition for one replication. Topics
+// without an explicit assignment use Kafka's placement algorithm. A topic's random draws depend
+// only on the seed and its name.
+func (p *topology) drawAssignments(seed uint64) [][]kafka.BrokerID {
 	out := make([][]kafka.BrokerID, 0, len(p.partitions))
 	for i := range p.topics {
 		t := &p.topics[i]
 		stream := rng.New(seed, "topic/"+t.name, "placement")
 		place := func(partitions int) [][]kafka.BrokerID {
-			return controller.PlaceReplicas(p.brokerRacks[:len(p.cluster.Founders())], partitions, t.rf, stream.IntN)
+			return controller.PlaceReplicas(p.brokerRacks[:len(p.cluster.InitialBrokers())], partitions, t.replicationFactor, stream.IntN)
 		}
-		if t.lives != nil {
-			placed := place(t.whole)
-			for _, n := range t.lives {
+		if t.usedPartitions != nil {
+			placed := place(t.configuredPartitions)
+			for _, n := range t.usedPartitions {
 				out = append(out, placed[n])
 			}
 			continue
 		}
-		if t.assigned != nil {
-			out = append(out, t.given()...)
+		if t.assignment != nil {
+			out = append(out, t.explicitAssignment()...)
 		} else {
-			out = append(out, place(t.created)...)
+			out = append(out, place(t.initialPartitions)...)
 		}
-		if added := t.count - t.created; added > 0 {
+		if added := t.partitionCount - t.initialPartitions; added > 0 {
 			out = append(out, place(added)...)
 		}
 	}
 	return out
 }
 
-// given is the placement that the scenario gives a topic.
-func (t *topicPlan) given() [][]kafka.BrokerID {
-	out := make([][]kafka.BrokerID, len(t.assigned))
-	for i, replicas := range t.assigned {
+// explicitAssignment returns the replica assignment that the scenario specifies for the topic.
+func (t *topicInfo) explicitAssignment() [][]kafka.BrokerID {
+	out := make([][]kafka.BrokerID, len(t.assignment))
+	for i, replicas := range t.assignment {
 		for _, b := range replicas {
 			out[i] = append(out[i], kafka.BrokerID(b))
 		}

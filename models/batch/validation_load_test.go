@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/host"
 )
 
-// loaded is the default machine, three brokers in containers, at a rate.
-const loaded = `
+// variableLoadScenario is a cluster of three brokers in containers. Its format arguments are the
+// record rate and the client library.
+const variableLoadScenario = `
 scenario: loaded
 duration: 4 s
 warmup: 1 s
@@ -24,18 +25,18 @@ consumers:
      config: {partition.assignment.strategy: cooperative-sticky}}
 `
 
-// TestHealthyLatency: a lightly loaded cluster in containers answers within a few
-// milliseconds, most of which is the linger time of 5 ms. Real brokers in
-// containers, once warm, gave a median of about 5 ms (4.3.1).
-func TestHealthyLatency(t *testing.T) {
+// TestLightLoadLatencyIsMostlyLinger checks that a lightly loaded cluster in containers responds
+// within a few milliseconds, most of which is the 5 ms linger time. Warmed-up Kafka 4.3.1 brokers
+// in containers had a median of about 5 ms.
+func TestLightLoadLatencyIsMostlyLinger(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
-		r := replicate(t, fmt.Sprintf(loaded, 2000, client))
+		r := runFirstReplication(t, fmt.Sprintf(variableLoadScenario, 2000, client))
 		for _, name := range []string{"produce.latency", "delivery.latency"} {
-			d := observation(t, &r, name).Distribution
-			median, tail := millis(d, 0.5), millis(d, 0.999)
+			d := findObservation(t, &r, name).Distribution
+			median, tail := quantileMillis(d, 0.5), quantileMillis(d, 0.999)
 			t.Logf("%s %s: median %.2f ms, p99.9 %.2f ms", client, name, median, tail)
-			// At least the round trip of 0.08 ms and the append; at most twice the
-			// linger time in the tail.
+			// Latency is at least the 0.08 ms round trip plus the append, and the tail is at most
+			// twice the linger time.
 			if median < 2 || median > 8 || tail > 10 {
 				t.Errorf("%s %s: median %.2f ms, p99.9 %.2f ms; want 2 to 8 and at most 10", client, name, median, tail)
 			}
@@ -43,19 +44,19 @@ func TestHealthyLatency(t *testing.T) {
 	}
 }
 
-// TestSaturation: with more and more load latency rises, until the processors are
-// busy and throughput stays where it is. Nothing else gives way: nobody leaves the
-// ISR, and every record arrives in the end.
-func TestSaturation(t *testing.T) {
+// TestThroughputPlateausAtCPUSaturation checks that latency rises with load until the CPUs are
+// saturated and throughput levels off. No replica may leave the ISR, and every record must arrive
+// eventually.
+func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("millions of records")
 	}
 	type point struct{ latency, throughput, cpu float64 }
 	run := func(rate int) point {
-		w := warm(t, fmt.Sprintf(loaded, rate, "java"), 2*time.Second)
-		acked, before := w.cluster.observed.acked, w.net.machines.host.Usage(w.engine.Now(), 0)
-		w.advance(4 * time.Second)
-		p := point{throughput: float64(w.cluster.observed.acked-acked) / 2}
+		w := runWorldUntil(t, fmt.Sprintf(variableLoadScenario, rate, "java"), 2*time.Second)
+		acked, before := w.cluster.metrics.ackedRecords, w.net.machines.host.Usage(w.engine.Now(), 0)
+		w.advanceTo(4 * time.Second)
+		p := point{throughput: float64(w.cluster.metrics.ackedRecords-acked) / 2}
 		p.cpu = w.net.machines.host.Usage(w.engine.Now(), 0).Utilization(host.CPU, before)
 		for !w.done && w.step() {
 			continue
@@ -64,11 +65,11 @@ func TestSaturation(t *testing.T) {
 		if w.failure != nil {
 			t.Fatal(w.failure)
 		}
-		p.latency = w.cluster.observed.latency[0].Quantile(0.5) / float64(time.Millisecond)
-		if shrinks := w.cluster.observed.topics[0].shrinks; shrinks > 0 {
+		p.latency = w.cluster.metrics.produceLatency[0].Quantile(0.5) / float64(time.Millisecond)
+		if shrinks := w.cluster.metrics.topics[0].isrShrinks; shrinks > 0 {
 			t.Errorf("%d/s: %d shrinks of an ISR", rate, shrinks)
 		}
-		if got, want := w.cluster.observed.delivery[0].Count(), w.cluster.observed.latency[0].Count(); got != want {
+		if got, want := w.cluster.metrics.deliveryLatency[0].Count(), w.cluster.metrics.produceLatency[0].Count(); got != want {
 			t.Errorf("%d/s: %d records processed, %d acknowledged", rate, got, want)
 		}
 		t.Logf("%6d/s offered: %6.0f/s acknowledged, median latency %7.1f ms, processors %.0f %%", rate, p.throughput, p.latency, 100*p.cpu)
@@ -87,8 +88,8 @@ func TestSaturation(t *testing.T) {
 	if low := points[0]; low.throughput < 9_800 || low.throughput > 10_200 || low.cpu > 0.5 {
 		t.Errorf("at 10,000/s: %.0f/s acknowledged with processors at %.0f %%", low.throughput, 100*low.cpu)
 	}
-	// Twice the load on a saturated cluster changes little: 15 % is room for batches
-	// that are fuller, which cost less a record.
+	// Doubling the load on a saturated cluster barely changes throughput. The 15 % tolerance allows
+	// for fuller batches, which cost less per record.
 	if a, b := points[2], points[3]; b.throughput < a.throughput*0.85 || b.throughput > a.throughput*1.15 {
 		t.Errorf("%.0f/s acknowledged at 80,000/s and %.0f/s at 160,000/s", a.throughput, b.throughput)
 	}

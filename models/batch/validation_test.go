@@ -13,22 +13,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// replicate runs the first replication of a scenario.
-func replicate(t *testing.T, text string) result.Replication {
+// runFirstReplication runs the first replication of the scenario in text.
+func runFirstReplication(t *testing.T, text string) result.Replication {
 	t.Helper()
-	plane, err := New(parse(t, text))
+	model, err := New(mustParse(t, text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := plane.NewRunner().Run(context.Background(), 0)
+	out, err := model.NewRunner().Run(context.Background(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return out
 }
 
-// observation is one observation of a replication.
-func observation(t *testing.T, r *result.Replication, name string) *result.Observation {
+// findObservation returns the named observation of a replication, and fails the test if there is
+// none.
+func findObservation(t *testing.T, r *result.Replication, name string) *result.Observation {
 	t.Helper()
 	for i := range r.Observations {
 		if r.Observations[i].Name == name {
@@ -39,41 +40,41 @@ func observation(t *testing.T, r *result.Replication, name string) *result.Obser
 	return nil
 }
 
-// advance lets a world go on until a scenario time.
-func (w *world) advance(until time.Duration) {
-	for w.engine.Now() < sim.Time(prologue).Add(until) && w.step() {
+// advanceTo runs the world until the given scenario time.
+func (w *world) advanceTo(until time.Duration) {
+	for w.engine.Now() < sim.Time(prologueDuration).Add(until) && w.step() {
 	}
 }
 
-// millis is a quantile of a distribution of times, in ms.
-func millis(d *stats.Sketch, q float64) float64 {
+// quantileMillis returns quantile q of a distribution of durations, in milliseconds.
+func quantileMillis(d *stats.Sketch, q float64) float64 {
 	return d.Quantile(q) / float64(time.Millisecond)
 }
 
-// near fails unless got lies within a share of want, and shows both.
-func near(t *testing.T, what string, got, want, share float64) {
+// assertNearPublished logs got next to the published value want, and fails the test if their
+// relative difference exceeds tolerance.
+func assertNearPublished(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
 	off := got/want - 1
 	t.Logf("%s: %.4g, published %.4g (%+.0f %%)", what, got, want, 100*off)
-	if math.Abs(off) > share {
-		t.Errorf("%s: %.4g is more than %.0f %% off the published %.4g", what, got, 100*share, want)
+	if math.Abs(off) > tolerance {
+		t.Errorf("%s: %.4g is more than %.0f %% off the published %.4g", what, got, 100*tolerance, want)
 	}
 }
 
-// published is how far a published figure may be off. The machines, their network
-// and their kernels are known in outline only. One figure that nobody publishes was
-// judged with Confluent's run in view: threadShare, what of the processor time for
-// a byte lies on a request's own way. The other rows were met with it as it was.
-const published = 0.25
+// publishedTolerance is the allowed relative deviation from a published figure, since the machines,
+// networks and kernels are only roughly known. One unpublished parameter was tuned against
+// Confluent's benchmark: threadShare, the share of the per-byte CPU time that is on a request's
+// critical path. The other benchmarks matched without further tuning.
+const publishedTolerance = 0.25
 
-// confluent2020 is the run behind Confluent's "Benchmarking Apache Kafka, Apache
-// Pulsar, and RabbitMQ" (2020), by its own repository
-// (confluentinc/openmessaging-benchmark: blog/workloads/…-4-producers-200k-rate,
-// driver-kafka/deploy): Kafka 2.6 on three i3en.2xlarge in one zone with 8 fetchers
-// and 8 network threads, 100 partitions, 4 producers without keys, 4 consumers in
-// one group that does nothing with a record; linger.ms 1 as in OMB's
-// kafka-latency.yaml. %s is batch.size.
-const confluent2020 = `
+// confluent2020Scenario reproduces Confluent's "Benchmarking Apache Kafka, Apache Pulsar, and
+// RabbitMQ" (2020), based on its repository (confluentinc/openmessaging-benchmark:
+// blog/workloads/…-4-producers-200k-rate, driver-kafka/deploy). It ran Kafka 2.6 on three
+// i3en.2xlarge instances in one zone, with 8 fetchers, 8 network threads, 100 partitions, 4
+// producers without keys, and one group of 4 consumers that do no processing. linger.ms is 1, as in
+// the OpenMessaging Benchmark's kafka-latency.yaml. The format argument is batch.size.
+const confluent2020Scenario = `
 scenario: confluent-2020
 duration: 3 s
 warmup: 1 s
@@ -93,51 +94,50 @@ consumers:
      config: {max.partition.fetch.bytes: 10485760, auto.offset.reset: earliest}}
 `
 
-// TestConfluent2020 holds 200,000 records/s without fsync to that run's quantiles
-// (blog/results/kafka/latency/default-sync-200k.json).
+// TestLatencyMatchesConfluent2020Benchmark compares latency quantiles at 200,000 records/s without
+// fsync with the published ones (blog/results/kafka/latency/default-sync-200k.json).
 //
-// Its producers went to another partition with each batch that the linger time
-// closed (Kafka 2.6, KIP-480), today's stay until batch.size bytes are written
-// (KIP-794). A batch of what one linger time brings makes today's client do the
-// same: 50 records of 1 KiB. With OMB's own batch.size, which no batch reached,
-// today's client sends two or three batches in a row over one connection, where
-// they wait for each other; what the model gives for that is shown beside it.
-func TestConfluent2020(t *testing.T) {
+// The benchmark's producers switched partition after every batch (Kafka 2.6, KIP-480), whereas
+// current ones switch after batch.size bytes (KIP-794). Setting batch.size to one linger time's
+// worth, 50 records of 1 KiB, reproduces the old behavior. With the benchmark's own batch.size,
+// which no batch reached, a current client sends two or three consecutive batches on one
+// connection, where they queue. The test logs that result for comparison.
+func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a million records")
 	}
-	r := replicate(t, fmt.Sprintf(confluent2020, "51200"))
-	publish := observation(t, &r, "produce.latency").Distribution
+	r := runFirstReplication(t, fmt.Sprintf(confluent2020Scenario, "51200"))
+	publish := findObservation(t, &r, "produce.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 2.146}, {0.75, 2.42}, {0.95, 3.479}, {0.99, 4.349}} {
-		near(t, fmt.Sprintf("publish latency p%g, ms", 100*row.quantile), millis(publish, row.quantile), row.want, published)
+		assertNearPublished(t, fmt.Sprintf("publish latency p%g, ms", 100*row.quantile), quantileMillis(publish, row.quantile), row.want, publishedTolerance)
 	}
-	near(t, "publish latency mean, ms", publish.Mean()/1e6, 2.309, published)
-	// The collector of garbage is not modelled, and rules beyond p99.
-	t.Logf("publish latency p99.9: %.3g ms, published 17.4", millis(publish, 0.999))
+	assertNearPublished(t, "publish latency mean, ms", publish.Mean()/1e6, 2.309, publishedTolerance)
+	// Garbage collection dominates beyond p99 and is not modelled in this scenario, so p99.9 is
+	// only logged.
+	t.Logf("publish latency p99.9: %.3g ms, published 17.4", quantileMillis(publish, 0.999))
 
-	// OMB measures from the record's timestamp, which Kafka cuts to whole
-	// milliseconds: half a millisecond more on average.
-	end := observation(t, &r, "delivery.latency").Distribution
+	// The benchmark measures from the record's timestamp, which Kafka truncates to whole
+	// milliseconds. That adds half a millisecond on average.
+	end := findObservation(t, &r, "delivery.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 3.004}, {0.95, 4.349}, {0.99, 5.434}} {
-		near(t, fmt.Sprintf("end to end p%g, ms", 100*row.quantile), millis(end, row.quantile)+0.5, row.want, published)
+		assertNearPublished(t, fmt.Sprintf("end to end p%g, ms", 100*row.quantile), quantileMillis(end, row.quantile)+0.5, row.want, publishedTolerance)
 	}
 
-	today := replicate(t, fmt.Sprintf(confluent2020, "131072"))
-	publish = observation(t, &today, "produce.latency").Distribution
+	today := runFirstReplication(t, fmt.Sprintf(confluent2020Scenario, "131072"))
+	publish = findObservation(t, &today, "produce.latency").Distribution
 	t.Logf("today's partitioner, batch.size 128 KiB: publish p50/p95/p99 %.3g/%.3g/%.3g ms",
-		millis(publish, 0.5), millis(publish, 0.95), millis(publish, 0.99))
-	if early, late := observation(t, &r, "produce.latency").Distribution, publish; late.Quantile(0.99) <= early.Quantile(0.99) {
+		quantileMillis(publish, 0.5), quantileMillis(publish, 0.95), quantileMillis(publish, 0.99))
+	if early, late := findObservation(t, &r, "produce.latency").Distribution, publish; late.Quantile(0.99) <= early.Quantile(0.99) {
 		t.Error("batches in a row over one connection do not wait for each other")
 	}
 }
 
-// privateCloud is the cluster of Kroxylicious's baseline (2026): Strimzi 3.9, three
-// brokers of at most 2 vCPU on EPYC at 2 GHz, 0.87 ms between workers, replication
-// factor 3, min ISR 2, OMB with linger 1 ms, batches of 128 KiB and records of
-// 1 KB. The processor costs are the general ones (6 ms a MB, 60 µs a request) at
-// 0.8 times the speed they are for; its network's 10 Gb/s and the spread of the
-// round trip are judgements.
-const privateCloud = `
+// kroxyliciousCluster is the cluster of Kroxylicious's baseline benchmark (2026): Strimzi 3.9,
+// three brokers with at most 2 vCPUs of a 2 GHz EPYC, 0.87 ms between workers, replication factor 3
+// and min ISR 2. The OpenMessaging Benchmark ran with 1 ms of linger, 128 KiB batches and 1 KB
+// records. The CPU costs are the defaults (6 ms per MB, 60 µs per request) at 0.8 times the
+// reference speed. The 10 Gb/s network and the spread of the round trip time are estimates.
+const kroxyliciousCluster = `
 cluster:
   brokers: 3
   racks: 1
@@ -145,14 +145,14 @@ cluster:
              cpu_per_mb: 7.5 ms, cpu_per_request: 0.075 ms}
 `
 
-// oneConnection is one producer of one partition; %s are its rate and its
-// requests in flight.
-const oneConnection = `
+// singleConnectionScenario has one producer writing to one partition. Its format arguments are the
+// record rate and the number of requests in flight.
+const singleConnectionScenario = `
 scenario: one-connection
 duration: 6 s
 warmup: 1 s
 drain: 30 s
-` + privateCloud + `
+` + kroxyliciousCluster + `
 topics:
   - {name: t, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2}}
 producers:
@@ -163,44 +163,43 @@ consumers:
      config: {fetch.min.bytes: 100000, auto.offset.reset: earliest}}
 `
 
-// ceiling is how many records a second an overloaded connection gets
-// acknowledged.
-func ceiling(t *testing.T, inFlight string) float64 {
+// maxConnectionThroughput returns the acknowledged records per second on an overloaded connection.
+func maxConnectionThroughput(t *testing.T, inFlight string) float64 {
 	t.Helper()
-	w := warm(t, fmt.Sprintf(oneConnection, "40000", inFlight), 2*time.Second)
-	before := w.cluster.observed.acked
-	w.advance(6 * time.Second)
+	w := runWorldUntil(t, fmt.Sprintf(singleConnectionScenario, "40000", inFlight), 2*time.Second)
+	before := w.cluster.metrics.ackedRecords
+	w.advanceTo(6 * time.Second)
 	if w.failure != nil {
 		t.Fatal(w.failure)
 	}
-	return float64(w.cluster.observed.acked-before) / 4
+	return float64(w.cluster.metrics.ackedRecords-before) / 4
 }
 
-// TestCeilingOfOneConnection: a broker works on one request of a connection at a
-// time, so one producer of one partition is bound by bytes a request over the
-// time of a request. Published: 19.4 k records/s.
-func TestCeilingOfOneConnection(t *testing.T) {
-	five := ceiling(t, "5")
-	near(t, "records/s", five, 19_400, published)
-	// More requests in flight only wait longer. 3 % is a few requests of the 600 or
-	// so in 4 s.
-	if ten := ceiling(t, "10"); math.Abs(ten/five-1) > 0.03 {
+// TestSingleConnectionThroughputLimit checks that a broker handles one request per connection at a
+// time, which limits one producer on one partition to the request size divided by the request time.
+// The published limit is 19,400 records/s.
+func TestSingleConnectionThroughputLimit(t *testing.T) {
+	five := maxConnectionThroughput(t, "5")
+	assertNearPublished(t, "records/s", five, 19_400, publishedTolerance)
+	// Additional requests in flight only queue. The 3 % tolerance is a few of the roughly 600
+	// requests in 4 s.
+	if ten := maxConnectionThroughput(t, "10"); math.Abs(ten/five-1) > 0.03 {
 		t.Errorf("%.0f records/s with ten requests in flight, %.0f with five: a connection has more than one at a time", ten, five)
 	}
-	// With one in flight the next is not there yet when its predecessor is answered:
-	// a round trip more each time.
-	if one := ceiling(t, "1"); one > 0.95*five {
+	// With one request in flight, the next is sent only after the previous response arrives, which
+	// adds a round trip to each.
+	if one := maxConnectionThroughput(t, "1"); one > 0.95*five {
 		t.Errorf("%.0f records/s with one request in flight, %.0f with five: it costs no round trip", one, five)
 	}
-	r := replicate(t, fmt.Sprintf(oneConnection, "10100", "5"))
-	publish, end := observation(t, &r, "produce.latency").Distribution, observation(t, &r, "delivery.latency").Distribution
+	r := runFirstReplication(t, fmt.Sprintf(singleConnectionScenario, "10100", "5"))
+	publish, end := findObservation(t, &r, "produce.latency").Distribution, findObservation(t, &r, "delivery.latency").Distribution
 	t.Logf("at 10.1 k/s: publish mean %.3g ms, p99 %.3g (published 7.2, 12.6); end to end %.3g, %.3g (13.0, 21.0)",
-		publish.Mean()/1e6, millis(publish, 0.99), end.Mean()/1e6, millis(end, 0.99))
+		publish.Mean()/1e6, quantileMillis(publish, 0.99), end.Mean()/1e6, quantileMillis(end, 0.99))
 }
 
-// manyTopics is n topics of one partition, each with its producer and its
-// consumer, which waits for 100 kB; 5,000 records/s in all.
-func manyTopics(n int) string {
+// manyTopicsScenario has n single-partition topics, each with one producer and one consumer with
+// fetch.min.bytes of 100 kB. The total rate is 5,000 records/s.
+func manyTopicsScenario(n int) string {
 	var topics, producers, groups strings.Builder
 	for i := range n {
 		fmt.Fprintf(&topics, "  - {name: t%d, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2}}\n", i)
@@ -209,16 +208,16 @@ func manyTopics(n int) string {
 		fmt.Fprintf(&groups, "  - {group: g%d, topics: [t%d], members: 1, protocol: eager, client: java, processing: {time: 0.001 ms},\n"+
 			"     config: {fetch.min.bytes: 100000, auto.offset.reset: earliest}}\n", i, i)
 	}
-	return "scenario: many-topics\nduration: 15 s\nwarmup: 5 s\ndrain: 10 s\n" + privateCloud +
+	return "scenario: many-topics\nduration: 15 s\nwarmup: 5 s\ndrain: 10 s\n" + kroxyliciousCluster +
 		"topics:\n" + topics.String() + "producers:\n" + producers.String() + "consumers:\n" + groups.String()
 }
 
-// TestWaitForFetchMinBytes: with ten topics a fetch waits until 100 kB are there,
-// 195 ms; with a hundred fetch.max.wait.ms ends it after 500 ms first. Published
-// means of the end-to-end latency: 96.9 and 256.7 ms, about half of either. (The
-// source says 50,000 records/s where one version of its workload says 5,000; only
-// the latter gives such waits.)
-func TestWaitForFetchMinBytes(t *testing.T) {
+// TestFetchMinBytesLatencyMatchesPublishedResults checks end-to-end latency with fetch.min.bytes.
+// With ten topics, a fetch waits 195 ms for 100 kB. With a hundred, fetch.max.wait.ms ends it
+// first, after 500 ms. The published means are about half of each: 96.9 and 256.7 ms. The source
+// states 50,000 records/s, but one version of its workload has 5,000, and only that rate gives such
+// waits.
+func TestFetchMinBytesLatencyMatchesPublishedResults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a hundred topics")
 	}
@@ -227,9 +226,9 @@ func TestWaitForFetchMinBytes(t *testing.T) {
 		mean   float64
 		p99    float64
 	}{{10, 96.9, 193}, {100, 256.7, 502}} {
-		r := replicate(t, manyTopics(row.topics))
-		end := observation(t, &r, "delivery.latency").Distribution
-		near(t, fmt.Sprintf("%d topics, end to end mean, ms", row.topics), end.Mean()/1e6, row.mean, published)
-		t.Logf("%d topics, end to end p99: %.4g ms, published %.4g", row.topics, millis(end, 0.99), row.p99)
+		r := runFirstReplication(t, manyTopicsScenario(row.topics))
+		end := findObservation(t, &r, "delivery.latency").Distribution
+		assertNearPublished(t, fmt.Sprintf("%d topics, end to end mean, ms", row.topics), end.Mean()/1e6, row.mean, publishedTolerance)
+		t.Logf("%d topics, end to end p99: %.4g ms, published %.4g", row.topics, quantileMillis(end, 0.99), row.p99)
 	}
 }

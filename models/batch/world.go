@@ -45,25 +45,25 @@ func (w *world) connectParts() {
 // event engine with its clock, the optional recorder and meters, and the warnings. Every other
 // part embeds it.
 type env struct {
-	plan   *plan
-	shared *shared
-	seed   uint64
-	number int // replication
-	engine sim.Engine
+	topology         *topology
+	prepared         *preparedScenario
+	seed             uint64
+	replicationIndex int // counted from 0
+	engine           sim.Engine
 
-	teller
-	meter   *partitionMeter // nil: nobody asks by partition
-	scraper *scraper        // nil: nobody scrapes
-	stages  *stageMeter     // nil: nobody asks what is under way
+	recorderHooks
+	partitionMeter *partitionMeter // nil unless per-partition metrics are requested
+	scraper        *scraper        // nil unless Prometheus scrapes are simulated
+	inFlightMeter  *inFlightMeter  // nil unless in-flight records are measured
 
-	existing    []int // partitions of each topic by now
-	topicConfig []scenario.TopicConfig
-	loadEnd     sim.Time
-	stopping    bool // load is over
-	done        bool
-	failure     error
-	recent      recentEvents
-	warnings    []string
+	visiblePartitions []int // per topic: the number of partitions created so far
+	topicConfig       []scenario.TopicConfig
+	loadEnd           sim.Time
+	loadEnded         bool // producers have stopped generating records
+	done              bool
+	failure           error
+	recentEvents      eventRing
+	warnings          []string
 }
 
 // network models the processes, the machines that they run on, and the messages in transit
@@ -74,21 +74,21 @@ type network struct {
 
 	handler messageHandler
 
-	messages    []message
-	freeMessage msgID
-	processes   []process
-	rack        []int32 // of each node
-	netStreams  []rng.Stream
-	fetcherAt   int32       // where fetchers' streams begin
-	links       []linkFault // by link; nil until the first network fault
-	linkFaults  int
-	stuck       []msgID
-	connections connections
-	machines    machines
-	brokers     []broker
-	fetchers    []fetcher
-	tickets     int64
-	frozen      int // processes that are paused
+	messages           []message
+	freeListHead       msgID
+	processes          []process
+	nodeRack           []int32 // rack index of each node
+	netStreams         []rng.Stream
+	firstFetcherStream int32       // index of the first fetcher's stream in netStreams
+	links              []linkFault // indexed by linkIndex; nil until the first network fault
+	linkFaultCount     int
+	blockedMessages    []msgID
+	connections        connectionPool
+	machines           machines
+	brokers            []broker
+	fetchers           []fetcher
+	lastTicket         int64
+	pausedCount        int // number of paused processes
 }
 
 // A messageHandler receives the messages that the network delivers or drops. world implements
@@ -96,12 +96,13 @@ type network struct {
 type messageHandler interface {
 	// dispatch runs the handler of an event, or defers the event while its process is paused.
 	dispatch(e sim.Event)
-	// process handles a message once its receiver has spent the CPU time for it.
-	process(now sim.Time, id msgID)
-	// dropped disposes of a message that will never be read because its sender or receiver is gone.
-	dropped(now sim.Time, id msgID)
-	// freeAny releases a message of any kind, together with the group request attached to it.
-	freeAny(id msgID)
+	// handleMessage handles a message once its receiver has spent the CPU time for it.
+	handleMessage(now sim.Time, id msgID)
+	// dropMessage disposes of a message that will never be read because its sender or receiver is
+	// gone.
+	dropMessage(now sim.Time, id msgID)
+	// releaseMessage frees a message of any kind, together with the group call attached to it.
+	releaseMessage(id msgID)
 }
 
 // cluster holds the data that servers and clients both work on: the cluster metadata (the
@@ -113,34 +114,34 @@ type cluster struct {
 
 	net *network
 
-	control      control
-	peers        []peerView // by broker and broker: what it knows
-	voterCut     []bool
-	uncontrolled freeze // while no controller is active
+	controlPlane     controlPlane
+	brokerViews      []brokerRegistration // each broker's view of every broker's registration
+	voterIsolated    []bool
+	controllerOutage degradedPeriod // the latest period without an active controller
 
-	assigned  [][]kafka.BrokerID
-	hosts     [][]replicaID // replicas on each broker
-	replicas  []replica
-	fetcherID []int32                    // of each partition
-	state     []kafka.PartitionState     // by broker and partition: what it tells clients
-	views     [][]producer.PartitionView // by broker and topic: the same for a metadata answer; see view
-	minISR    []int                      // min.insync.replicas by broker and topic, as the broker knows it
+	assignments     [][]kafka.BrokerID
+	brokerReplicas  [][]replicaID // the replicas hosted by each broker
+	replicas        []replica
+	fetcherNumbers  []int32                        // per partition: which of the num.replica.fetchers threads fetches it
+	partitionStates []kafka.PartitionState         // per broker and partition: the state in the broker's metadata
+	metadataCache   [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
+	minISR          []int                          // per broker and topic: min.insync.replicas as seen by the broker
 
 	records      []record
-	sizes        []unit.Bytes // of the records, where plan.splits
+	recordSizes  []unit.Bytes // per record; filled only if topology.keepsRecordSizes is set
 	batches      []batchState
-	originals    originals
-	producer     []producerState
-	transactions transactions
+	originals    forwardLedger
+	producers    []producerState
+	transactions transactionTable
 	consumers    consumers
 
-	published []publication // by record, up to the last that a service has published
+	published []publishedRecord // per record, up to the last record that a service published
 
-	observed    observed
-	everUnclean []bool // by partition
-	lossy       []bool // brokers that have lost acknowledged bytes
-	anyLossy    bool
-	quotas      quotas
+	metrics            runMetrics
+	hadUncleanElection []bool // indexed by partition
+	lostData           []bool // per broker: it has lost its disk or its unflushed writes
+	anyBrokerLostData  bool
+	quotas             clientQuotas
 }
 
 // servers implements the brokers (broker_*.go) and the KRaft controllers (controller*.go): logs,
@@ -152,27 +153,27 @@ type servers struct {
 	cluster  *cluster
 	notifier clientNotifier
 
-	// Replication.
-	touched   []fetcherID // fetchers whose parked request has data now
-	throttles []throttles // by broker; nil: there has been none
+	// State of replica fetching and its throttles.
+	fetchersToWake []fetcherID           // fetchers whose delayed fetch has new data
+	throttles      []replicationThrottle // per broker; nil until a replication throttle is first set
 
-	// Partition logs.
-	resigned []replicaID // replicas that have just lost the leadership
-	spare    []memberID
+	// State used while leadership changes or delayed fetches are completed.
+	resignedLeaders []replicaID // replicas that have just lost leadership
+	spareMemberList []memberID
 
 	// Scratch space for ordering fetch sessions.
 	followerOrder sessionOrder[replicaID]
 	consumerOrder sessionOrder[kafka.PartitionID]
 	sessionRanks  sessionRanks
 
-	// Controllers.
-	quorumStream rng.Stream
-	quorumDraws  controller.QuorumDraws
-	changes      []kafka.Change
-	epochs       []kafka.BrokerEpoch
+	// Random streams and scratch space of the KRaft controllers.
+	quorumStream   rng.Stream
+	quorumDraws    controller.QuorumDraws
+	pendingChanges []kafka.Change
+	memberEpochs   []kafka.BrokerEpoch
 
-	// Group coordinators.
-	timers []groups.GroupTimer
+	// Timers requested by group coordinators, indexed by the argument of evGroupTimer.
+	groupTimers []groups.GroupTimer
 }
 
 // A clientNotifier lets a broker affect clients directly, in the few cases that are not modeled
@@ -183,8 +184,8 @@ type clientNotifier interface {
 	// resetMembers notifies the consumers that fetch from broker b, or use it as their group
 	// coordinator, that its process has ended.
 	resetMembers(now sim.Time, b nodeID)
-	// act applies the effects that the state machine of producer i has returned.
-	act(now sim.Time, i producerID, effects []producer.Effect)
+	// applyProducerEffects applies the effects that the state machine of producer i has returned.
+	applyProducerEffects(now sim.Time, i producerID, effects []producer.Effect)
 }
 
 // clients implements the producers (producer*.go), the consumers (consumer*.go), and the
@@ -196,21 +197,21 @@ type clients struct {
 	cluster *cluster
 	servers *servers
 
-	// Common to producers and consumers.
-	effects       []producer.Effect
-	results       []producer.BatchResult
-	metadataAsked []int64
-	nextBroker    []nodeID // of pickBroker, by node
-	oneTopic      [1]int
+	// State that producers and consumers have in common.
+	effects                []producer.Effect
+	results                []producer.BatchResult
+	metadataRequestNumbers []int64
+	nextBroker             []nodeID // per node: the next broker to try for a request that any broker can serve
+	singleTopicBuffer      [1]int
 
 	// Services that produce records or that consumers call.
-	services   *services.Run // nil: the scenario has none
-	publishers []publisher   // by service
-	loads      []recordSizes // by who calls services
+	services          *services.Run       // nil if the scenario has no services
+	publishers        []publisher         // indexed by service
+	callerRecordSizes []recordSizeSampler // indexed by service caller
 
 	// Record processing in consumers.
-	threads crew
-	waiting []flatID // of tryPolled
+	threads           workerThreads
+	waitingPartitions []groupPartitionID // scratch space for processing a poll
 }
 
 // injector starts and ends the scenario's faults (fault*.go), including planned operations such
@@ -227,29 +228,30 @@ type injector struct {
 	faultStream rng.Stream
 }
 
-// producerOf is the producer instance at a node, and producerNode the node of one.
+// producerOf returns the producer instance that runs at node. It is the inverse of producerNode.
 func (e *env) producerOf(node nodeID) producerID {
-	return producerID(int(node) - e.plan.producerAt)
+	return producerID(int(node) - e.topology.firstProducerNode)
 }
 
-func (e *env) producerNode(i producerID) nodeID { return nodeID(e.plan.producerAt + int(i)) }
+func (e *env) producerNode(i producerID) nodeID { return nodeID(e.topology.firstProducerNode + int(i)) }
 
-// memberOf is the member of a node.
-func (e *env) memberOf(node nodeID) memberID { return memberID(int(node) - e.plan.memberAt) }
+// memberOf returns the group member that runs at node.
+func (e *env) memberOf(node nodeID) memberID { return memberID(int(node) - e.topology.firstMemberNode) }
 
-// partitionName is topic-number.
+// partitionName returns a partition's name in Kafka's format, such as "events-0".
 func (e *env) partitionName(p kafka.PartitionID) string {
-	pp := &e.plan.partitions[p]
-	return fmt.Sprintf("%s-%d", e.plan.topics[pp.topic].name, pp.number)
+	pp := &e.topology.partitions[p]
+	return fmt.Sprintf("%s-%d", e.topology.topics[pp.topic].name, pp.number)
 }
 
-// hidden says whether a partition is still to be added.
-func (e *env) hidden(p kafka.PartitionID) bool {
-	pp := &e.plan.partitions[p]
-	return pp.number >= e.existing[pp.topic]
+// isNotYetAdded reports whether a partition is still waiting to be created by an add_partitions
+// fault.
+func (e *env) isNotYetAdded(p kafka.PartitionID) bool {
+	pp := &e.topology.partitions[p]
+	return pp.number >= e.visiblePartitions[pp.topic]
 }
 
-// warn adds a sentence to the result.
+// warn adds a warning to the result unless the result already contains it.
 func (e *env) warn(text string) {
 	if !slices.Contains(e.warnings, text) {
 		e.warnings = append(e.warnings, text)

@@ -7,99 +7,100 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// onTick samples.
+// onTick takes the periodic samples and checks invariants. It then either ends the run or schedules
+// the next tick.
 func (w *world) onTick(now sim.Time) {
-	o := &w.cluster.observed
-	o.ticks++
+	o := &w.cluster.metrics
+	o.tickCount++
 	loaded := now < w.loadEnd
-	if now >= o.warmupEnds && now <= w.loadEnd {
-		o.load.sample(now, &w.net.machines.host, len(w.net.brokers), now.Add(tickStep) > w.loadEnd)
+	if now >= o.warmupEnd && now <= w.loadEnd {
+		o.utilization.sample(now, &w.net.machines.host, len(w.net.brokers), now.Add(sampleInterval) > w.loadEnd)
 	}
-	if now >= o.warmupEnds {
+	if now >= o.warmupEnd {
 		for g := range w.cluster.consumers.groups {
 			w.sampleLag(now, g)
 		}
-		if o.ticks%int64(time.Second/tickStep) == 0 && loaded {
+		if o.tickCount%int64(time.Second/sampleInterval) == 0 && loaded {
 			w.sampleBytes()
 		}
 	}
-	if o.ticks%int64(time.Second/tickStep) == 0 {
+	if o.tickCount%int64(time.Second/sampleInterval) == 0 {
 		for b := range w.net.brokers {
 			br := &w.net.brokers[b]
-			br.secondIn, br.secondOut, br.secondWritten = br.bytesIn, br.bytesOut, br.disk
+			br.bytesInAtLastSecond, br.bytesOutAtLastSecond, br.writtenAtLastSecond = br.bytesIn, br.bytesOut, br.appendedBytes
 		}
 	}
-	w.injector.checkDisks(now)
+	w.injector.stopBrokersWithFullDisks(now)
 	w.sampleSeries(now)
 	w.scraper.tick(w, now)
-	w.tellServices(now)
+	w.recordServiceSaturation(now)
 	for g := range w.cluster.consumers.groups {
-		up := w.cluster.upMembers(g)
-		if now >= sim.Time(prologue) {
-			o.memberTime[g] += time.Duration(up) * tickStep
+		up := w.cluster.runningMembers(g)
+		if now >= sim.Time(prologueDuration) {
+			o.memberTime[g] += time.Duration(up) * sampleInterval
 		}
-		if now >= o.warmupEnds {
-			o.members[g].Add(int64(up), uint64(tickStep))
+		if now >= o.warmupEnd {
+			o.groupSize[g].Add(int64(up), uint64(sampleInterval))
 		}
 	}
-	if o.ticks%w.plan.looks == 0 {
-		w.checkWorld()
+	if o.tickCount%w.topology.ticksPerCheck == 0 {
+		w.checkInvariants()
 	}
-	if w.stopping && w.settled() || w.meter.tick(w, now) {
+	if w.loadEnded && w.isDrained() || w.partitionMeter.tick(w, now) {
 		w.done = true
 		return
 	}
-	w.engine.Schedule(now.Add(tickStep), evTick, 0, 0)
+	w.engine.Schedule(now.Add(sampleInterval), evTick, 0, 0)
 }
 
-// sampleLag takes a group's lag.
+// sampleLag records one sample of a group's lag.
 func (w *world) sampleLag(now sim.Time, group int) {
-	o := &w.cluster.observed
-	behind := int64(0)
-	for flat := range w.plan.groups[group].given {
-		behind += w.cluster.committedLag(group, flat)
+	o := &w.cluster.metrics
+	committedLag := int64(0)
+	for flat := range w.topology.groups[group].sourcePartitions {
+		committedLag += w.cluster.committedLag(group, flat)
 	}
-	lag, oldest := w.cluster.lagNow(now, group)
-	o.lagRecords[group].Add(lag, uint64(tickStep))
-	o.lagTime[group].Add(int64(oldest), uint64(tickStep))
-	o.committed[group].Add(behind, uint64(tickStep))
-	o.lagPeak[group].Follow(now.Sub(0), lag, now < o.warmupEnds.Add(tickStep))
+	lag, oldest := w.cluster.currentLag(now, group)
+	o.lagRecords[group].Add(lag, uint64(sampleInterval))
+	o.lagTime[group].Add(int64(oldest), uint64(sampleInterval))
+	o.committedLag[group].Add(committedLag, uint64(sampleInterval))
+	o.lagPeak[group].Observe(now.Sub(0), lag, now < o.warmupEnd.Add(sampleInterval))
 }
 
-// sampleBytes takes the bytes of the last second, by broker.
+// sampleBytes records the bytes that each broker received, sent and wrote in the last second.
 func (w *world) sampleBytes() {
-	o := &w.cluster.observed
+	o := &w.cluster.metrics
 	for b := range w.net.brokers {
 		br := &w.net.brokers[b]
-		o.in[b].Add(br.bytesIn-br.secondIn, 1)
-		o.out[b].Add(br.bytesOut-br.secondOut, 1)
-		o.written[b].Add(max(0, br.disk-br.secondWritten), 1)
+		o.bytesIn[b].Add(br.bytesIn-br.bytesInAtLastSecond, 1)
+		o.bytesOut[b].Add(br.bytesOut-br.bytesOutAtLastSecond, 1)
+		o.bytesWritten[b].Add(max(0, br.appendedBytes-br.writtenAtLastSecond), 1)
 	}
 }
 
-// settled says whether every record has met its end, so that the run may stop:
-// nobody calls a service, clients hold nothing, the leaders' logs are read to their ends by every group,
-// and nothing acknowledged waits for a repair.
-func (w *world) settled() bool {
-	if w.clients.services != nil && !w.clients.services.Idle() {
+// isDrained reports whether every record has reached its final outcome, so that the run may stop:
+// services are idle, producers hold no records or open transactions, and every partition has a
+// leader whose log all groups have read to the end.
+func (w *world) isDrained() bool {
+	if w.clients.services != nil && !w.clients.services.IsIdle() {
 		return false
 	}
-	for i := range w.cluster.producer {
-		p := &w.cluster.producer[i]
+	for i := range w.cluster.producers {
+		p := &w.cluster.producers[i]
 		if p.down {
 			continue
 		}
-		if n, _ := p.machine.Buffered(); n > 0 || p.machine.Waiting()+len(p.stint.held) > 0 || p.stint.open || w.cluster.transactions.open(producerID(i)) {
+		if n, _ := p.stateMachine.Buffered(); n > 0 || p.stateMachine.WaitingCount()+len(p.txnProgress.heldRecords) > 0 || p.txnProgress.open || w.cluster.transactions.isOpen(producerID(i)) {
 			return false
 		}
 	}
-	for t := range w.plan.topics {
-		topic := &w.plan.topics[t]
+	for t := range w.topology.topics {
+		topic := &w.topology.topics[t]
 		if topic.internal {
 			continue
 		}
-		for p := topic.first; p < topic.first+kafka.PartitionID(w.existing[t]); p++ {
-			if !w.readToEnd(p) {
+		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.visiblePartitions[t]); p++ {
+			if !w.isFullyConsumed(p) {
 				return false
 			}
 		}
@@ -107,16 +108,16 @@ func (w *world) settled() bool {
 	return true
 }
 
-// readToEnd says whether a partition has a leader whose log every group has read
-// to its end.
-func (w *world) readToEnd(p kafka.PartitionID) bool {
-	rep, led := w.cluster.highWatermark(p)
-	if !led {
+// isFullyConsumed reports whether a partition has a leader and every group has processed its log to
+// the end.
+func (w *world) isFullyConsumed(p kafka.PartitionID) bool {
+	rep, hasLeader := w.cluster.leaderOf(p)
+	if !hasLeader {
 		return false
 	}
-	at := &w.plan.partitions[p]
-	for _, r := range w.plan.topics[at.topic].readers {
-		if w.cluster.consumers.groups[r.group].processed[r.flat+int32(at.number)] < rep.log.end {
+	at := &w.topology.partitions[p]
+	for _, r := range w.topology.topics[at.topic].subscribers {
+		if w.cluster.consumers.groups[r.group].processedOffsets[r.firstGroupPartition+int32(at.number)] < rep.log.end {
 			return false
 		}
 	}

@@ -15,8 +15,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Scraped runs replication number as Run does, and tells what Prometheus would have scraped of it.
-func (r *Runner) Scraped(ctx context.Context, number int) (result.Replication, *scrape.Run, error) {
+// RunWithScrapes runs the given replication as Run does, and also returns the metrics that
+// Prometheus would have scraped from it.
+func (r *Runner) RunWithScrapes(ctx context.Context, number int) (result.Replication, *scrape.Run, error) {
 	s := &scraper{}
 	r.scraper = s
 	defer func() { r.scraper = nil }()
@@ -24,81 +25,82 @@ func (r *Runner) Scraped(ctx context.Context, number int) (result.Replication, *
 	return out, &s.run, err
 }
 
-// A scraper takes down how the world stands at each scrape. A nil one does nothing, and none draws, schedules or
-// changes anything.
+// A scraper records the state of the world at each Prometheus scrape. A nil scraper does nothing.
+// It never draws random numbers, schedules events or changes the world.
 type scraper struct {
-	run     scrape.Run
-	next    int
-	changes partitionMeter // which counts those of each partition
-	sent    []int64        // by producer
-	threads []host.Threads // by broker, at the last scrape
-	appends []int64        // records that leaders have appended, by partition
-	cuts    []clientCut
+	run              scrape.Run
+	nextScrape       int
+	changes          partitionMeter     // counts elections and ISR changes per partition
+	ackedRecords     []int64            // acknowledged records, indexed by producer
+	threads          []host.ThreadUsage // each broker's thread usage at the previous scrape
+	appendedRecords  []int64            // records that leaders have appended, by partition
+	clientPartitions []clientPartition
 }
 
-// A clientCut is a network fault that separates nodes from all clients, and so from the exporters.
-type clientCut struct {
+// A clientPartition is a network fault that separates nodes from all clients, and therefore from
+// the metrics exporters.
+type clientPartition struct {
 	fault int32
 	nodes []nodeID
 }
 
-// begin lays out the lines of a world that has not begun.
+// begin sets up the time series for a world that has not started yet.
 func (s *scraper) begin(w *world) {
 	if s == nil {
 		return
 	}
-	given := *w.plan.given
-	given.Faults = w.plan.spec.Faults
-	s.run = scrape.Run{Spec: &given, Clock: scrape.NewClock(&given, w.seed), Sent: make([]scrape.Line, len(given.Producers)), Groups: make([]scrape.Group, len(given.Groups))}
-	s.changes.partitions = make([]partitionCounts, len(w.plan.partitions))
-	s.appends = make([]int64, len(w.plan.partitions))
+	given := *w.topology.originalSpec
+	given.Faults = w.topology.spec.Faults
+	s.run = scrape.Run{Spec: &given, Clock: scrape.NewClock(&given, w.seed), AckedRecords: make([]scrape.Line, len(given.Producers)), Groups: make([]scrape.Group, len(given.Groups))}
+	s.changes.partitions = make([]partitionCounts, len(w.topology.partitions))
+	s.appendedRecords = make([]int64, len(w.topology.partitions))
 	scrape.AddInternalTopics(&s.run, w.seed, controller.PlaceReplicas)
-	s.sent, s.threads = make([]int64, len(w.plan.spec.Producers)), make([]host.Threads, w.plan.brokers)
-	for n := range w.plan.servers {
-		node := scrape.Node{ID: n + 1, Broker: n < w.plan.brokers, Controller: slices.Contains(w.plan.voters, n)}
-		if !node.Broker {
-			node.ID = 101 + n - w.plan.brokers
+	s.ackedRecords, s.threads = make([]int64, len(w.topology.spec.Producers)), make([]host.ThreadUsage, w.topology.brokerCount)
+	for n := range w.topology.serverCount {
+		node := scrape.Node{ID: n + 1, IsBroker: n < w.topology.brokerCount, IsController: slices.Contains(w.topology.voters, n)}
+		if !node.IsBroker {
+			node.ID = 101 + n - w.topology.brokerCount
 		}
 		s.run.Nodes = append(s.run.Nodes, node)
 	}
-	for _, p := range w.plan.partitions {
-		if p.topic < len(given.Topics) { // the others come last
+	for _, p := range w.topology.partitions {
+		if p.topic < len(given.Topics) { // internal and retry topics come last
 			s.run.Partitions = append(s.run.Partitions, scrape.Partition{Topic: p.topic, Number: p.number})
 		}
 	}
 	for g := range s.run.Groups {
-		for _, read := range w.plan.groups[g].partitions[:w.plan.groups[g].given] {
-			s.run.Groups[g].Reads = append(s.run.Groups[g].Reads, scrape.Read{Partition: int(read.partition)})
+		for _, read := range w.topology.groups[g].partitions[:w.topology.groups[g].sourcePartitions] {
+			s.run.Groups[g].Offsets = append(s.run.Groups[g].Offsets, scrape.GroupOffset{Partition: int(read.partition)})
 		}
 	}
 }
 
-// changed takes a partition's committed registration.
-func (s *scraper) changed(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
+// onPartitionChange counts the elections and ISR changes in a committed partition record.
+func (s *scraper) onPartitionChange(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
 	if s != nil {
-		s.changes.changed(now, change, before)
+		s.changes.onPartitionChange(now, change, before)
 	}
 }
 
-// acked takes records that a producer has had acknowledged.
-func (s *scraper) acked(producer int, records int32) {
+// onAcked counts records that were acknowledged to a producer.
+func (s *scraper) onAcked(producer int, records int32) {
 	if s != nil {
-		s.sent[producer] += int64(records)
+		s.ackedRecords[producer] += int64(records)
 	}
 }
 
-// appended counts records that a partition's leader has appended.
-func (s *scraper) appended(p kafka.PartitionID, records int32) {
+// onAppended counts records that a partition's leader has appended.
+func (s *scraper) onAppended(p kafka.PartitionID, records int32) {
 	if s != nil {
-		s.appends[p] += int64(records)
+		s.appendedRecords[p] += int64(records)
 	}
 }
 
-// cut records a network fault that blocks all traffic between its sides.
-func (s *scraper) cut(fault int32, sides [2]linkSide) {
+// onNetworkPartition records a network fault that blocks all traffic between its two sides.
+func (s *scraper) onNetworkPartition(fault int32, sides [2]linkSide) {
 	for i := range sides {
 		if s != nil && sides[1-i].allClients {
-			s.cuts = append(s.cuts, clientCut{fault, sides[i].nodes})
+			s.clientPartitions = append(s.clientPartitions, clientPartition{fault, sides[i].nodes})
 		}
 	}
 }
@@ -106,26 +108,26 @@ func (s *scraper) cut(fault int32, sides [2]linkSide) {
 // trackStalls records when brokers stop responding to clients. It runs at every tick, because a
 // stall may begin and end between two scrapes.
 func (s *scraper) trackStalls(w *world, at time.Duration) {
-	s.cuts = slices.DeleteFunc(s.cuts, func(c clientCut) bool { return len(w.injector.faults.active[c.fault].links) == 0 })
-	for b := range nodeID(w.plan.brokers) {
-		process, node, fenced := &w.net.processes[b], &s.run.Nodes[b], w.cluster.control.peers[b].fenced
-		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.cuts, func(c clientCut) bool { return slices.Contains(c.nodes, b) })
+	s.clientPartitions = slices.DeleteFunc(s.clientPartitions, func(c clientPartition) bool { return len(w.injector.faults.active[c.fault].links) == 0 })
+	for b := range nodeID(w.topology.brokerCount) {
+		process, node, fenced := &w.net.processes[b], &s.run.Nodes[b], w.cluster.controlPlane.brokers[b].fenced
+		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.clientPartitions, func(c clientPartition) bool { return slices.Contains(c.nodes, b) })
 		if n := len(node.Stalls); n == 0 || node.Stalls[n-1].To != scenario.Forever {
 			if stalled && !fenced { // clients do not connect to a broker that is already fenced
-				node.Stalls = append(node.Stalls, scrape.Stall{From: at, To: scenario.Forever, Fenced: scenario.Forever})
+				node.Stalls = append(node.Stalls, scrape.Stall{From: at, To: scenario.Forever, FencedAt: scenario.Forever})
 			}
 			continue
 		}
 		switch open := &node.Stalls[len(node.Stalls)-1]; {
-		case !stalled, !fenced && open.Fenced != scenario.Forever: // a broker that is unfenced again starts a new stall
+		case !stalled, !fenced && open.FencedAt != scenario.Forever: // a broker that is unfenced again starts a new stall
 			open.To = at
 		case fenced:
-			open.Fenced = min(open.Fenced, at)
+			open.FencedAt = min(open.FencedAt, at)
 		}
 	}
 }
 
-// tick scrapes when that is due.
+// tick tracks broker stalls and takes a scrape if one is due.
 func (s *scraper) tick(w *world, now sim.Time) {
 	if s == nil {
 		return
@@ -133,61 +135,61 @@ func (s *scraper) tick(w *world, now sim.Time) {
 	if at := sinceStart(now); at >= 0 {
 		s.trackStalls(w, at)
 	}
-	if s.next >= s.run.Count {
+	if s.nextScrape >= s.run.Count {
 		return
 	}
-	due := s.run.At(s.next)
-	if s.next == 0 {
-		due = -tickStep
+	due := s.run.At(s.nextScrape)
+	if s.nextScrape == 0 {
+		due = -sampleInterval
 	}
 	if sinceStart(now) < due {
 		return
 	}
 	for n := range s.run.Nodes {
-		s.node(w, now, nodeID(n))
+		s.scrapeNode(w, now, nodeID(n))
 	}
 	for p := range s.run.Partitions {
-		s.partition(w, kafka.PartitionID(p))
+		s.scrapePartition(w, kafka.PartitionID(p))
 	}
 	for g := range s.run.Groups {
-		s.group(w, now, g)
+		s.scrapeGroup(w, now, g)
 	}
-	for i := range s.run.Sent {
-		s.run.Sent[i].Add(s.next, float64(s.sent[i]))
+	for i := range s.run.AckedRecords {
+		s.run.AckedRecords[i].Add(s.nextScrape, float64(s.ackedRecords[i]))
 	}
-	s.next++
+	s.nextScrape++
 }
 
-func (s *scraper) node(w *world, now sim.Time, n nodeID) {
-	k, node := s.next, &s.run.Nodes[n]
-	node.Up.Add(k, scrape.Flag(w.cluster.answers(n)))
-	node.Active.Add(k, scrape.Flag(w.cluster.control.active == n))
-	if !node.Broker {
+func (s *scraper) scrapeNode(w *world, now sim.Time, n nodeID) {
+	k, node := s.nextScrape, &s.run.Nodes[n]
+	node.Up.Add(k, scrape.BoolToFloat(w.cluster.isResponsive(n)))
+	node.ActiveController.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.active == n))
+	if !node.IsBroker {
 		return
 	}
-	node.Fenced.Add(k, scrape.Flag(w.cluster.control.peers[n].fenced))
-	node.Incarnation.Add(k, float64(w.net.incarnation(n)))
-	node.State.Add(k, [...]float64{lifeStarting: scrape.Starting, lifeRunning: scrape.Running, lifeStopping: scrape.Stopping}[w.net.brokers[n].life])
-	threads, before, config := w.net.machines.host.Threads(now, int(n)), s.threads[n], &w.plan.cluster.Config
-	node.HandlersIdle.Add(k, threads.IO.Idle(before.IO, now.Sub(before.At), config.IOThreads))
-	node.NetworkIdle.Add(k, threads.Network.Idle(before.Network, now.Sub(before.At), config.NetworkThreads))
-	// Work that no thread has begun, in requests without a payload.
-	each := max(w.net.machines.host.RequestCost(int(n), 0), time.Microsecond)
-	node.Queue.Add(k, min(scrape.FullQueue, float64(threads.IO.Waiting/each)))
+	node.Fenced.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.brokers[n].fenced))
+	node.Incarnation.Add(k, float64(w.net.incarnationOf(n)))
+	node.State.Add(k, [...]float64{brokerStarting: scrape.BrokerStarting, brokerRunning: scrape.BrokerRunning, brokerStopping: scrape.BrokerStopping}[w.net.brokers[n].state])
+	threads, before, config := w.net.machines.host.ThreadUsage(now, int(n)), s.threads[n], &w.topology.cluster.Config
+	node.HandlersIdle.Add(k, threads.IO.IdleFraction(before.IO, now.Sub(before.At), config.IOThreads))
+	node.NetworkIdle.Add(k, threads.Network.IdleFraction(before.Network, now.Sub(before.At), config.NetworkThreads))
+	// Estimate the queue length as the waiting work divided by the cost of an empty request.
+	requestCost := max(w.net.machines.host.RequestCost(int(n), 0), time.Microsecond)
+	node.RequestQueueSize.Add(k, min(scrape.MaxQueuedRequests, float64(threads.IO.QueuedTime/requestCost)))
 	s.threads[n] = threads
 }
 
-func (s *scraper) partition(w *world, id kafka.PartitionID) {
-	k, p, image, counts := s.next, &s.run.Partitions[id], &w.cluster.control.image[id], &s.changes.partitions[id]
+func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
+	k, p, image, counts := s.nextScrape, &s.run.Partitions[id], &w.cluster.controlPlane.image[id], &s.changes.partitions[id]
 	add := func(l *scrape.Line, v float64) {
-		if w.hidden(id) {
+		if w.isNotYetAdded(id) {
 			v = math.NaN()
 		}
 		l.Add(k, v)
 	}
-	leader, end := float64(scrape.NoLeader), p.End.At(k)
-	if rep, led := w.cluster.highWatermark(id); led {
-		if leader = float64(rep.broker); w.cluster.answers(rep.broker) { // else the last one that somebody has seen stands
+	leader, end := float64(scrape.NoLeader), p.HighWatermark.At(k)
+	if rep, hasLeader := w.cluster.leaderOf(id); hasLeader {
+		if leader = float64(rep.broker); w.cluster.isResponsive(rep.broker) { // an unresponsive leader keeps its last scraped end offset
 			end = float64(rep.hw)
 		}
 	}
@@ -195,43 +197,43 @@ func (s *scraper) partition(w *world, id kafka.PartitionID) {
 		end = 0
 	}
 	add(&p.Leader, leader)
-	add(&p.End, end)
-	add(&p.Appended, float64(s.appends[id]))
-	first, replicas := kafka.ReplicaIndex(0), len(w.cluster.assigned[id])-image.Absent.Len()-image.Adding.Len() // as Kafka counts for under-replication
+	add(&p.HighWatermark, end)
+	add(&p.Appended, float64(s.appendedRecords[id]))
+	first, replicas := kafka.ReplicaIndex(0), len(w.cluster.assignments[id])-image.Absent.Len()-image.Adding.Len() // the replica count that Kafka uses for under-replication
 	for image.Absent.Has(first) {
 		first++
 	}
-	add(&p.Preferred, float64(w.cluster.assigned[id][first]-1))
-	add(&p.Replicas, float64(replicas))
-	add(&p.Adding, float64(image.Adding.Len()))
-	add(&p.InSync, float64(image.ISR.Len()))
-	add(&p.MinISR, float64(scenario.EffectiveMinISR(w.cluster.control.minISR[p.Topic], replicas)))
-	add(&p.Shrinks, float64(counts.shrinks))
-	add(&p.Expands, float64(counts.expands))
-	add(&p.Unclean, float64(counts.unclean))
-	for i, broker := range w.cluster.assigned[id] {
+	add(&p.PreferredLeader, float64(w.cluster.assignments[id][first]-1))
+	add(&p.ReplicaCount, float64(replicas))
+	add(&p.AddingReplicas, float64(image.Adding.Len()))
+	add(&p.ISRSize, float64(image.ISR.Len()))
+	add(&p.MinISR, float64(scenario.EffectiveMinISR(w.cluster.controlPlane.minISR[p.Topic], replicas)))
+	add(&p.ISRShrinks, float64(counts.isrShrinks))
+	add(&p.ISRExpands, float64(counts.isrExpands))
+	add(&p.UncleanElections, float64(counts.uncleanElections))
+	for i, broker := range w.cluster.assignments[id] {
 		if k == 0 {
-			p.Copies = append(p.Copies, scrape.Copy{Node: int(broker) - 1})
+			p.ReplicaLogs = append(p.ReplicaLogs, scrape.ReplicaLog{Node: int(broker) - 1})
 		}
-		bytes := float64(w.cluster.replicas[w.plan.partitions[id].replica+i].log.bytes)
+		bytes := float64(w.cluster.replicas[w.topology.partitions[id].firstReplica+i].log.bytes)
 		if image.Absent.Has(kafka.ReplicaIndex(i)) {
 			bytes = math.NaN()
 		}
-		add(&p.Copies[i].Bytes, bytes)
+		add(&p.ReplicaLogs[i].Bytes, bytes)
 	}
 }
 
-func (s *scraper) group(w *world, now sim.Time, g int) {
-	k, group, state := s.next, &s.run.Groups[g], &w.cluster.consumers.groups[g]
-	_, behind := w.cluster.lagNow(now, g)
-	group.Behind.Add(k, behind.Seconds())
-	group.Served.Add(k, scrape.Flag(state.coordinator >= 0 && w.cluster.answers(state.coordinator)))
-	group.Members.Add(k, float64(state.machine.Members()))
-	for flat := range group.Reads {
-		committed := float64(max(state.committed[flat], 0))
-		if w.hidden(kafka.PartitionID(group.Reads[flat].Partition)) {
+func (s *scraper) scrapeGroup(w *world, now sim.Time, g int) {
+	k, group, state := s.nextScrape, &s.run.Groups[g], &w.cluster.consumers.groups[g]
+	_, lagTime := w.cluster.currentLag(now, g)
+	group.LagSeconds.Add(k, lagTime.Seconds())
+	group.CoordinatorUp.Add(k, scrape.BoolToFloat(state.coordinator >= 0 && w.cluster.isResponsive(state.coordinator)))
+	group.Members.Add(k, float64(state.stateMachine.MemberCount()))
+	for flat := range group.Offsets {
+		committed := float64(max(state.committedOffsets[flat], 0))
+		if w.isNotYetAdded(kafka.PartitionID(group.Offsets[flat].Partition)) {
 			committed = math.NaN()
 		}
-		group.Reads[flat].Committed.Add(k, committed)
+		group.Offsets[flat].Committed.Add(k, committed)
 	}
 }

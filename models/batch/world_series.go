@@ -11,89 +11,89 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// seriesPoints is about how many grid points the load of a scenario has.
+// seriesPoints is the approximate number of time series points during a scenario's load.
 const seriesPoints = 120
 
-// A seriesGrid is the common grid of a scenario's time lines, from the start of
-// the load to the end of the longest possible drain. Lines end when their run does.
+// A seriesGrid is the time grid shared by all time series of a scenario, from the start of the load
+// to the end of the longest possible drain. A series ends when its run does.
 type seriesGrid struct {
-	step  time.Duration
-	count int // at most
+	step      time.Duration
+	maxPoints int // a run that ends early has fewer points
 }
 
 func newSeriesGrid(spec *scenario.Spec) seriesGrid {
-	// In whole sampling steps, rounded up.
-	step := max((spec.Duration/seriesPoints + tickStep - 1).Truncate(tickStep), tickStep)
-	return seriesGrid{step: step, count: result.MostInstants(spec, step)}
+	// Round the step up to a multiple of the sampling interval.
+	step := max((spec.Duration/seriesPoints + sampleInterval - 1).Truncate(sampleInterval), sampleInterval)
+	return seriesGrid{step: step, maxPoints: result.MaxGridCount(spec, step)}
 }
 
-// series are a replication's time lines. The value at a point is that of the
-// step before it: rates over the step, the rest at its end.
-type series struct {
-	grid   *seriesGrid
-	at     tally.Lines
-	next   int // how many points there are
-	lines  []result.Series
-	before moved     // at the last point
-	loads  []traffic // by broker that has lines, at the last point
-	lag    [][]int32 // by group and place in its flat list: the line of its committed lag, or -1
+// timeSeries holds the time series of one replication. Each point describes the step that ends at
+// it: rates are averaged over the step, and other values are sampled at its end.
+type timeSeries struct {
+	grid              *seriesGrid
+	layout            tally.SeriesLayout
+	pointCount        int // number of points sampled so far
+	lines             []result.Series
+	previousTotals    recordTotals    // totals at the last point
+	previousTraffic   []brokerTraffic // totals at the last point, for each broker that has series
+	committedLagLines [][]int32       // index of the committed lag series by group and flat partition, or -1
 
-	sampled   sim.Time // the time of the last point
-	delivered int64    // records that were processed after the last point
+	lastSampleAt sim.Time // time of the last point
+	delivered    int64    // records processed since the last point
 }
 
-// moved counts records and requests until now.
-type moved struct{ generated, acked, requests, answered int64 }
+// recordTotals holds cumulative counts of records and service requests.
+type recordTotals struct{ generated, acked, requests, answered int64 }
 
-// traffic counts the bytes that a broker has received, sent and written until now.
-type traffic struct{ in, out, written int64 }
+// brokerTraffic holds the cumulative bytes that a broker has received, sent and written.
+type brokerTraffic struct{ in, out, written int64 }
 
-func newSeries(grid *seriesGrid, w *world) series {
-	s := series{grid: grid, at: tally.NewLines(w.plan.given)}
-	for _, name := range s.at.Names {
-		s.lines = append(s.lines, result.Series{Name: name, Values: make([]float64, 0, min(grid.count, 2*seriesPoints))})
+func newSeries(grid *seriesGrid, w *world) timeSeries {
+	s := timeSeries{grid: grid, layout: tally.NewSeriesLayout(w.topology.originalSpec)}
+	for _, name := range s.layout.Names {
+		s.lines = append(s.lines, result.Series{Name: name, Values: make([]float64, 0, min(grid.maxPoints, 2*seriesPoints))})
 	}
-	s.loads = make([]traffic, s.at.Brokers())
-	for g := range w.plan.groups {
-		read := w.plan.groups[g].partitions[:w.plan.groups[g].given]
+	s.previousTraffic = make([]brokerTraffic, s.layout.BrokerCount())
+	for g := range w.topology.groups {
+		read := w.topology.groups[g].partitions[:w.topology.groups[g].sourcePartitions]
 		lines := make([]int32, len(read))
 		for flat := range read {
-			p := &w.plan.partitions[read[flat].partition]
+			p := &w.topology.partitions[read[flat].partition]
 			lines[flat] = -1
-			if line, has := s.at.CommittedLag(g, p.topic, p.number); has {
+			if line, has := s.layout.CommittedLagIndex(g, p.topic, p.number); has {
 				lines[flat] = int32(line)
 			}
 		}
-		s.lag = append(s.lag, lines)
+		s.committedLagLines = append(s.committedLagLines, lines)
 	}
 	return s
 }
 
-// countDelivered counts a record that was processed at a time. Records are reported when their poll
-// ends, so the time may belong to a point that has been sampled already.
-func (s *series) countDelivered(at sim.Time) {
-	if at > s.sampled {
+// countDelivered counts a record that was processed at time at. Records are reported when their
+// poll ends, so that time may belong to a point that has already been sampled.
+func (s *timeSeries) countDelivered(at sim.Time) {
+	if at > s.lastSampleAt {
 		s.delivered++
 		return
 	}
-	point := max(0, (at.Sub(sim.Time(prologue))+s.grid.step-1)/s.grid.step)
-	s.lines[s.at.Delivered()].Values[point] += 1 / s.grid.step.Seconds()
+	point := max(0, (at.Sub(sim.Time(prologueDuration))+s.grid.step-1)/s.grid.step)
+	s.lines[s.layout.DeliveredIndex()].Values[point] += 1 / s.grid.step.Seconds()
 }
 
-// sampleCommitted takes how far a group's committed offsets are behind.
-func (w *world) sampleCommitted(group int) {
-	s := &w.cluster.observed.series
-	for flat, line := range s.lag[group] {
+// sampleCommittedLag adds the lag of a group's committed offsets to the current point.
+func (w *world) sampleCommittedLag(group int) {
+	s := &w.cluster.metrics.series
+	for flat, line := range s.committedLagLines[group] {
 		if line >= 0 {
-			tally.AddTo(&s.lines[line], s.next, w.cluster.committedLag(group, flat))
+			tally.AddToSeries(&s.lines[line], s.pointCount, w.cluster.committedLag(group, flat))
 		}
 	}
 }
 
-// sampleSeries takes the time lines' next point when it is due.
+// sampleSeries appends the next point to all time series if it is due.
 func (w *world) sampleSeries(now sim.Time) {
-	s := &w.cluster.observed.series
-	if s.next >= s.grid.count || now < sim.Time(prologue).Add(time.Duration(s.next)*s.grid.step) {
+	s := &w.cluster.metrics.series
+	if s.pointCount >= s.grid.maxPoints || now < sim.Time(prologueDuration).Add(time.Duration(s.pointCount)*s.grid.step) {
 		return
 	}
 	for i := range s.lines {
@@ -102,60 +102,61 @@ func (w *world) sampleSeries(now sim.Time) {
 	w.sampleRates()
 	w.samplePartitions()
 	for g := range w.cluster.consumers.groups {
-		lag, age := w.cluster.lagNow(now, g)
-		s.lines[s.at.Group(g, tally.LineLagRecords)].Values[s.next] = float64(lag)
-		s.lines[s.at.Group(g, tally.LineLagTime)].Values[s.next] = age.Seconds()
-		w.sampleCommitted(g)
+		lag, age := w.cluster.currentLag(now, g)
+		s.lines[s.layout.GroupIndex(g, tally.SeriesLagRecords)].Values[s.pointCount] = float64(lag)
+		s.lines[s.layout.GroupIndex(g, tally.SeriesLagTime)].Values[s.pointCount] = age.Seconds()
+		w.sampleCommittedLag(g)
 	}
-	for i := range w.plan.spec.Services {
-		s.lines[s.at.Service(i)].Values[s.next] = w.clients.services.Busy(i)
+	for i := range w.topology.spec.Services {
+		s.lines[s.layout.ServiceIndex(i)].Values[s.pointCount] = w.clients.services.BusyFraction(i)
 	}
-	s.sampled = sim.Time(prologue).Add(time.Duration(s.next) * s.grid.step)
-	s.next++
+	s.lastSampleAt = sim.Time(prologueDuration).Add(time.Duration(s.pointCount) * s.grid.step)
+	s.pointCount++
 }
 
-// sampleRates takes what was moved since the last point. Before the first one lies
-// the prologue, which is not a step: its bytes have no rate.
+// sampleRates records the record, request and byte rates since the last point. The first point has
+// no byte rates, because it follows the prologue rather than a regular step.
 func (w *world) sampleRates() {
-	s := &w.cluster.observed.series
+	s := &w.cluster.metrics.series
 	seconds := s.grid.step.Seconds()
 	rate := func(line int, before, now int64) {
-		s.lines[line].Values[s.next] = float64(now-before) / seconds
+		s.lines[line].Values[s.pointCount] = float64(now-before) / seconds
 	}
-	n := w.recordsSoFar()
-	rate(tally.LineGenerated, s.before.generated, n.generated)
-	rate(tally.LineAcked, s.before.acked, n.acked)
-	rate(s.at.Delivered(), 0, s.delivered)
+	n := w.currentTotals()
+	rate(tally.SeriesGenerated, s.previousTotals.generated, n.generated)
+	rate(tally.SeriesAcked, s.previousTotals.acked, n.acked)
+	rate(s.layout.DeliveredIndex(), 0, s.delivered)
 	if w.clients.services != nil {
-		rate(s.at.Requests(), s.before.requests, n.requests)
-		rate(s.at.Requests()+1, s.before.answered, n.answered)
+		rate(s.layout.RequestsIndex(), s.previousTotals.requests, n.requests)
+		rate(s.layout.RequestsIndex()+1, s.previousTotals.answered, n.answered)
 	}
-	s.before, s.delivered = n, 0
-	for b := range s.loads {
+	s.previousTotals, s.delivered = n, 0
+	for b := range s.previousTraffic {
 		br := &w.net.brokers[b]
-		if s.next > 0 {
-			rate(s.at.Broker(b, tally.LineIn), s.loads[b].in, br.bytesIn)
-			rate(s.at.Broker(b, tally.LineOut), s.loads[b].out, br.bytesOut)
-			// A machine that is lost takes back what it had not synced.
-			rate(s.at.Broker(b, tally.LineWritten), min(s.loads[b].written, br.disk), br.disk)
+		if s.pointCount > 0 {
+			rate(s.layout.BrokerIndex(b, tally.SeriesNetworkIn), s.previousTraffic[b].in, br.bytesIn)
+			rate(s.layout.BrokerIndex(b, tally.SeriesNetworkOut), s.previousTraffic[b].out, br.bytesOut)
+			// A machine loss discards unsynced bytes, so the total can decrease.
+			rate(s.layout.BrokerIndex(b, tally.SeriesDiskWrite), min(s.previousTraffic[b].written, br.appendedBytes), br.appendedBytes)
 		}
-		s.loads[b] = traffic{br.bytesIn, br.bytesOut, br.disk}
+		s.previousTraffic[b] = brokerTraffic{br.bytesIn, br.bytesOut, br.appendedBytes}
 	}
 }
 
-// samplePartitions counts partitions by how they are. A broker leads those that it
-// is registered for and whose process runs; the others have no leader.
+// samplePartitions counts leaderless, under-replicated and under-min-ISR partitions, and each
+// broker's leaderships. A partition counts as leaderless if its registered leader's process is not
+// running.
 func (w *world) samplePartitions() {
-	s := &w.cluster.observed.series
-	at := s.next
+	s := &w.cluster.metrics.series
+	at := s.pointCount
 	leaderless, under, underMin := 0, 0, 0
-	for b := range s.loads {
-		s.lines[s.at.Broker(b, tally.LineLeaders)].Values[at] = 0
+	for b := range s.previousTraffic {
+		s.lines[s.layout.BrokerIndex(b, tally.SeriesLeaders)].Values[at] = 0
 	}
-	for t := range w.plan.topics {
-		topic := &w.plan.topics[t]
-		for p := topic.first; p < topic.first+kafka.PartitionID(w.existing[t]) && !topic.internal; p++ {
-			v := &w.cluster.observed.partitions[p]
+	for t := range w.topology.topics {
+		topic := &w.topology.topics[t]
+		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.visiblePartitions[t]) && !topic.internal; p++ {
+			v := &w.cluster.metrics.partitions[p]
 			if v.UnderReplicated {
 				under++
 			}
@@ -166,24 +167,25 @@ func (w *world) samplePartitions() {
 				leaderless++
 				continue
 			}
-			if b := int(w.cluster.assigned[p][w.cluster.control.image[p].Leader]) - 1; b < len(s.loads) {
-				s.lines[s.at.Broker(b, tally.LineLeaders)].Values[at]++
+			if b := int(w.cluster.assignments[p][w.cluster.controlPlane.image[p].Leader]) - 1; b < len(s.previousTraffic) {
+				s.lines[s.layout.BrokerIndex(b, tally.SeriesLeaders)].Values[at]++
 			}
 		}
 	}
-	s.lines[tally.LineLeaderless].Values[at] = float64(leaderless)
-	s.lines[tally.LineUnderReplicated].Values[at] = float64(under)
-	s.lines[s.at.UnderMinISR()].Values[at] = float64(underMin)
+	s.lines[tally.SeriesLeaderless].Values[at] = float64(leaderless)
+	s.lines[tally.SeriesUnderReplicated].Values[at] = float64(under)
+	s.lines[s.layout.UnderMinISRIndex()].Values[at] = float64(underMin)
 }
 
-// recordsSoFar counts what was generated and acknowledged until now, and requests.
-func (w *world) recordsSoFar() moved {
-	n := moved{acked: w.cluster.observed.acked}
-	for i := range w.plan.own {
-		n.generated += w.cluster.observed.producers[i].generated
+// currentTotals returns the numbers of records generated and acknowledged, and of service requests
+// made and answered, so far.
+func (w *world) currentTotals() recordTotals {
+	n := recordTotals{acked: w.cluster.metrics.ackedRecords}
+	for i := range w.topology.scenarioProducers {
+		n.generated += w.cluster.metrics.producers[i].generated
 	}
 	if w.clients.services != nil {
-		n.requests, n.answered = w.clients.services.SoFar()
+		n.requests, n.answered = w.clients.services.RequestTotals()
 	}
 	return n
 }

@@ -1,4 +1,4 @@
-// Package failures draws what fails at random in one run, when, and for how long.
+// Package failures draws the random failures of one run: what fails, when, and for how long.
 package failures
 
 import (
@@ -11,28 +11,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Of is the scenario of the run with this seed: its random faults have become ordinary ones, behind
-// those that it plans and in order of time. Where nothing is random it is spec itself.
-func Of(spec *scenario.Spec, seed uint64) *scenario.Spec {
+// Draw returns the scenario for the run with the given seed. Its random faults are replaced by
+// concrete ones, which follow the planned faults in chronological order. If spec has no random
+// faults, Draw returns spec itself.
+func Draw(spec *scenario.Spec, seed uint64) *scenario.Spec {
 	if !slices.ContainsFunc(spec.Faults, isRandom) {
 		return spec
 	}
 	var drawn []scenario.Fault
-	alike := make(map[string]int)
+	countByName := make(map[string]int)
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		if f.Process == nil {
 			continue
 		}
-		// Only random faults that do the same to the same things are numbered, so that any other
-		// one may come or go without a change of these draws.
+		// Random faults are numbered only among those with the same kind and unit, so that adding
+		// or removing any other fault does not change their random streams.
 		name := f.Kind.String() + " of each " + f.Process.Each
-		if f.Process.Cause != "" { // a fleet's, beside which a file may have the same
+		if f.Process.Cause != "" { // the fault comes from a fleet, and the file may define an identical one
 			name = "fleet " + spec.Clusters[f.Target.Cluster].Name + "/" + f.Process.Cause + "/" + name
 		}
-		alike[name]++
-		p := process{spec: spec, fault: f, seed: seed, name: fmt.Sprintf("%s/%d/", name, alike[name])}
-		drawn = append(drawn, p.draw()...)
+		countByName[name]++
+		p := faultProcess{spec: spec, fault: f, seed: seed, streamPrefix: fmt.Sprintf("%s/%d/", name, countByName[name])}
+		drawn = append(drawn, p.drawFaults()...)
 	}
 	slices.SortStableFunc(drawn, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	run := *spec
@@ -42,65 +43,67 @@ func Of(spec *scenario.Spec, seed uint64) *scenario.Spec {
 
 func isRandom(f scenario.Fault) bool { return f.Process != nil }
 
-// A process is a random fault in one run.
-type process struct {
-	spec  *scenario.Spec
-	fault *scenario.Fault
-	seed  uint64
-	name  string // of its streams
+// A faultProcess generates the occurrences of one random fault in one run.
+type faultProcess struct {
+	spec         *scenario.Spec
+	fault        *scenario.Fault
+	seed         uint64
+	streamPrefix string // prefix of the names of its random streams
 }
 
-// draw makes all of its faults.
-func (p *process) draw() []scenario.Fault {
-	law := p.fault.Process
-	if law.Law == scenario.TracedFaults {
-		return p.traced()
+// drawFaults returns all concrete faults of the process within the scenario's duration.
+func (p *faultProcess) drawFaults() []scenario.Fault {
+	config := p.fault.Process
+	if config.Law == scenario.TracedFaults {
+		return p.tracedFaults()
 	}
 	var all []scenario.Fault
-	for _, unit := range p.spec.Units(p.fault) {
-		name := p.name + p.unitName(&unit)
-		ups, aways, others := rng.New(p.seed, name, "times up"), rng.New(p.seed, name, "times away"), rng.New(p.seed, name, "who else")
-		at, up := time.Duration(0), firstUp(law, &ups)
-		for up < p.spec.Duration-at {
-			at += up
-			away := timeAway(&law.Duration, &aways)
-			for _, f := range Hits(p.spec, p.fault, unit, away, &others) {
+	for _, unit := range p.spec.FailureUnits(p.fault) {
+		name := p.streamPrefix + p.unitName(&unit)
+		uptimes, downtimes, targetDraws := rng.New(p.seed, name, "times up"), rng.New(p.seed, name, "times away"), rng.New(p.seed, name, "who else")
+		at, uptime := time.Duration(0), drawFirstUptime(config, &uptimes)
+		for uptime < p.spec.Duration-at {
+			at += uptime
+			downtime := drawDowntime(&config.Duration, &downtimes)
+			for _, f := range ExpandFailure(p.spec, p.fault, unit, downtime, &targetDraws) {
 				f.At += at
 				if f.At < p.spec.Duration {
 					all = append(all, f)
 				}
 			}
-			if away >= p.spec.Duration-at {
+			if downtime >= p.spec.Duration-at {
 				break
 			}
-			at += away
-			up = nextUp(law, &ups)
+			at += downtime
+			uptime = drawUptime(config, &uptimes)
 		}
 	}
 	return all
 }
 
-// traced are the faults of a trace: only for how long may be drawn.
-func (p *process) traced() []scenario.Fault {
+// tracedFaults returns the faults listed in a trace. Only their durations may be random.
+func (p *faultProcess) tracedFaults() []scenario.Fault {
 	var all []scenario.Fault
-	aways := rng.New(p.seed, p.name, "times away")
+	downtimes := rng.New(p.seed, p.streamPrefix, "times away")
 	for _, failure := range p.fault.Process.Failures {
 		if failure.At < p.spec.Duration {
-			all = append(all, ordinary(p.fault, failure.At, timeAway(&p.fault.Process.Duration, &aways), failure.Target))
+			all = append(all, concreteFault(p.fault, failure.At, drawDowntime(&p.fault.Process.Duration, &downtimes), failure.Target))
 		}
 	}
 	return all
 }
 
-// ordinary is a random fault that has come, at a time and to somebody.
-func ordinary(random *scenario.Fault, at, away time.Duration, target scenario.Target) scenario.Fault {
+// concreteFault returns one occurrence of a random fault, with the given start, downtime and
+// target.
+func concreteFault(random *scenario.Fault, at, downtime time.Duration, target scenario.Target) scenario.Fault {
 	f := *random
-	f.Process, f.Drawn, f.At, f.Duration, f.Target = nil, true, at, away, target
+	f.Process, f.IsSampled, f.At, f.Duration, f.Target = nil, true, at, downtime, target
 	return f
 }
 
-// unitName tells a unit from the others, whatever else the scenario has.
-func (p *process) unitName(unit *scenario.Target) string {
+// unitName returns a unique name for a failure unit that does not depend on the rest of the
+// scenario.
+func (p *faultProcess) unitName(unit *scenario.Target) string {
 	cluster := p.spec.Clusters[unit.Cluster].Name
 	switch unit.Kind { //nolint:exhaustive // the others are numbered in their cluster
 	case scenario.TargetRack:

@@ -14,8 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// mustParse is a scenario of three days with 20 brokers and these faults.
-func mustParse(t *testing.T, faults string, files ...scenario.File) *scenario.Spec {
+// parseWithFaults parses a three-day scenario with 20 brokers and the given faults.
+func parseWithFaults(t *testing.T, faults string, files ...scenario.File) *scenario.Spec {
 	t.Helper()
 	text := `scenario: unlucky
 duration: 72 h
@@ -31,8 +31,8 @@ faults:
 	return spec
 }
 
-// laws have a mean of 36 h each.
-func laws() []string {
+// uptimeDistributions returns YAML for several distributions, each with a mean of 36 h.
+func uptimeDistributions() []string {
 	median := 36 * math.Exp(-0.5*math.Pow(math.Log(10)/rng.Z99, 2))
 	return []string{
 		"process: exponential, mtbf: 36 h",
@@ -42,19 +42,19 @@ func laws() []string {
 	}
 }
 
-// TestAsOftenAsTheirMeanSays: units that are back at once fail t/mean times in a time t, by any
-// law and however short t is, as a run begins on any day of theirs: the rate of a renewal process
-// in equilibrium is 1/mean at all times.
-func TestAsOftenAsTheirMeanSays(t *testing.T) {
+// TestFailureRateMatchesMTBF checks that units which recover immediately fail t/mean times in a
+// time t, for any distribution and however short t is. A run starts in equilibrium, where the rate
+// of a renewal process is 1/mean at all times.
+func TestFailureRateMatchesMTBF(t *testing.T) {
 	t.Parallel()
-	for _, law := range laws() {
-		spec := mustParse(t, "  - {"+law+", each: broker, kind: broker_crash, duration: 1 ns}\n")
+	for _, distribution := range uptimeDistributions() {
+		spec := parseWithFaults(t, "  - {"+distribution+", each: broker, kind: broker_crash, duration: 1 ns}\n")
 		for _, until := range []time.Duration{24 * time.Hour, 72 * time.Hour} {
-			runs := effort.Choose(100.0, 500, 500)
+			runs := effort.ByTestMode(100.0, 500, 500)
 			sum, squares := 0.0, 0.0
 			for seed := range uint64(runs) {
 				n := 0.0
-				for _, f := range Of(spec, seed).Faults {
+				for _, f := range Draw(spec, seed).Faults {
 					if f.At < until {
 						n++
 					}
@@ -62,100 +62,104 @@ func TestAsOftenAsTheirMeanSays(t *testing.T) {
 				sum, squares = sum+n, squares+n*n
 			}
 			mean := sum / runs
-			within := 4 * math.Sqrt((squares/runs-mean*mean)/runs) // standard errors: one test in 2,000 fails
-			if want := 20 * until.Hours() / 36; math.Abs(mean-want) > within {
-				t.Errorf("%s: %.2f failures in %v, want %.2f ± %.2f", law, mean, until, want, within)
+			tolerance := 4 * math.Sqrt((squares/runs-mean*mean)/runs) // four standard errors: one test in 2,000 fails by chance
+			if want := 20 * until.Hours() / 36; math.Abs(mean-want) > tolerance {
+				t.Errorf("%s: %.2f failures in %v, want %.2f ± %.2f", distribution, mean, until, want, tolerance)
 			}
 		}
 	}
 }
 
-// TestTimesAway: they follow their law, and a unit does not fail while it is away.
-func TestTimesAway(t *testing.T) {
+// TestDowntimesFollowDistribution checks the mean downtime, and that a unit does not fail while it
+// is down.
+func TestDowntimesFollowDistribution(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		duration  string
-		mean, dev float64 // in minutes
+		duration     string
+		mean, stdDev float64 // in minutes
 	}{
 		{"20 min", 20, 0},
 		{"{exponential: 20 min}", 20, 20},
-		// With σ = ln(4)/z99 = 0.596 the mean is exp(σ²/2) medians, and the deviation √(exp(σ²) − 1) means.
+		// With σ = ln(4)/z99 = 0.596, the mean is exp(σ²/2) times the median, and the standard
+		// deviation is √(exp(σ²) − 1) times the mean.
 		{"{lognormal: {median: 20 min, p99: 80 min}}", 23.89, 15.62},
 	} {
-		spec := mustParse(t, "  - {process: exponential, mtbf: 2 h, each: broker, kind: broker_crash, duration: "+c.duration+"}\n")
+		spec := parseWithFaults(t, "  - {process: exponential, mtbf: 2 h, each: broker, kind: broker_crash, duration: "+c.duration+"}\n")
 		sum, n := 0.0, 0.0
 		for seed := range uint64(20) {
-			back := make(map[int]time.Duration)
-			for _, f := range Of(spec, seed).Faults {
-				if f.At < back[f.Target.Node] {
-					t.Fatalf("%s: broker %d fails at %v, and is back at %v", c.duration, f.Target.Node, f.At, back[f.Target.Node])
+			recoveredAt := make(map[int]time.Duration)
+			for _, f := range Draw(spec, seed).Faults {
+				if f.At < recoveredAt[f.Target.Node] {
+					t.Fatalf("%s: broker %d fails at %v, and is back at %v", c.duration, f.Target.Node, f.At, recoveredAt[f.Target.Node])
 				}
-				back[f.Target.Node] = f.At + f.Duration
+				recoveredAt[f.Target.Node] = f.At + f.Duration
 				sum, n = sum+f.Duration.Minutes(), n+1
 			}
 		}
-		if within := 4*c.dev/math.Sqrt(n) + 1e-9; math.Abs(sum/n-c.mean) > within {
-			t.Errorf("%s: %.2f min on average of %.0f, want %.2f ± %.2f", c.duration, sum/n, n, c.mean, within)
+		if tolerance := 4*c.stdDev/math.Sqrt(n) + 1e-9; math.Abs(sum/n-c.mean) > tolerance {
+			t.Errorf("%s: %.2f min on average of %.0f, want %.2f ± %.2f", c.duration, sum/n, n, c.mean, tolerance)
 		}
 	}
 }
 
 const (
-	crashes = "  - {process: exponential, mtbf: 10 h, each: broker, kind: broker_crash, duration: {exponential: 10 min}}\n"
-	outages = "  - {process: weibull, mtbf: 20 h, shape: 0.7, each: rack, kind: rack_loss, duration: 1 h}\n"
-	planned = "  - {at: 1 h, kind: broker_stop, target: broker 1, duration: 5 min}\n"
+	randomCrashes    = "  - {process: exponential, mtbf: 10 h, each: broker, kind: broker_crash, duration: {exponential: 10 min}}\n"
+	randomRackLosses = "  - {process: weibull, mtbf: 20 h, shape: 0.7, each: rack, kind: rack_loss, duration: 1 h}\n"
+	plannedStop      = "  - {at: 1 h, kind: broker_stop, target: broker 1, duration: 5 min}\n"
 )
 
-// TestEachHasItsOwnDraws: a seed gives one list, and a fault that is added changes no other.
-func TestEachHasItsOwnDraws(t *testing.T) {
+// TestFaultsUseIndependentRandomStreams checks that a seed determines the faults, and that adding a
+// fault does not change the others.
+func TestFaultsUseIndependentRandomStreams(t *testing.T) {
 	t.Parallel()
-	only := func(spec *scenario.Spec, kind scenario.FaultKind) []scenario.Fault {
-		faults := slices.DeleteFunc(Of(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
+	faultsOfKind := func(spec *scenario.Spec, kind scenario.FaultKind) []scenario.Fault {
+		faults := slices.DeleteFunc(Draw(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
 		for i := range faults {
 			faults[i].Line = 0
 		}
 		return faults
 	}
-	alone := only(mustParse(t, crashes), scenario.BrokerCrash)
-	both := mustParse(t, outages+planned+crashes)
-	if len(alone) < 50 || !reflect.DeepEqual(alone, only(both, scenario.BrokerCrash)) {
+	alone := faultsOfKind(parseWithFaults(t, randomCrashes), scenario.BrokerCrash)
+	both := parseWithFaults(t, randomRackLosses+plannedStop+randomCrashes)
+	if len(alone) < 50 || !reflect.DeepEqual(alone, faultsOfKind(both, scenario.BrokerCrash)) {
 		t.Errorf("%d crashes are not the same beside lost racks", len(alone))
 	}
-	run := Of(both, 7)
-	if !reflect.DeepEqual(run, Of(both, 7)) {
+	run := Draw(both, 7)
+	if !reflect.DeepEqual(run, Draw(both, 7)) {
 		t.Error("one seed gives two lists")
 	}
-	if reflect.DeepEqual(run.Faults, Of(both, 8).Faults) {
+	if reflect.DeepEqual(run.Faults, Draw(both, 8).Faults) {
 		t.Error("two seeds give one list")
 	}
-	if run.Faults[0].Kind != scenario.BrokerStop || run.Faults[0].Drawn {
+	if run.Faults[0].Kind != scenario.BrokerStop || run.Faults[0].IsSampled {
 		t.Errorf("the first is %+v, want the planned one", run.Faults[0])
 	}
 	if !slices.IsSortedFunc(run.Faults[1:], func(a, b scenario.Fault) int { return int(a.At - b.At) }) {
 		t.Error("they are not in order of time")
 	}
-	if calm := mustParse(t, planned); Of(calm, 7) != calm {
+	if plannedOnly := parseWithFaults(t, plannedStop); Draw(plannedOnly, 7) != plannedOnly {
 		t.Error("a scenario without random faults is not itself")
 	}
 }
 
-// TestATraceComesAsWritten: what comes after the load is left out.
-func TestATraceComesAsWritten(t *testing.T) {
+// TestTracedFaultsFollowFile also checks that failures after the end of the scenario are dropped.
+func TestTracedFaultsFollowFile(t *testing.T) {
 	t.Parallel()
-	spec := mustParse(t, "  - {process: trace, file: bad.csv, kind: broker_crash, duration: 10 min}\n",
+	spec := parseWithFaults(t, "  - {process: trace, file: bad.csv, kind: broker_crash, duration: 10 min}\n",
 		scenario.File{Name: "bad.csv", Text: "80 h,broker 1\n3 h,broker 2\n1 h,random\n"})
-	faults := Of(spec, 1).Faults
+	faults := Draw(spec, 1).Faults
 	if len(faults) != 2 || faults[0].At != time.Hour || faults[0].Target.Kind != scenario.TargetRandomBroker ||
 		faults[1].Target.Node != 2 || faults[1].Duration != 10*time.Minute {
 		t.Errorf("%+v", faults)
 	}
 }
 
-// TestWhoNeverReturnsFailsOnce: a broker without a duration is away for good.
-func TestWhoNeverReturnsFailsOnce(t *testing.T) {
+// TestPermanentFailureOccursOnce checks that a fault without a duration takes each broker down once
+// and permanently.
+func TestPermanentFailureOccursOnce(t *testing.T) {
 	t.Parallel()
-	spec := mustParse(t, "  - {process: exponential, mtbf: 1 h, each: broker, kind: disk_loss}\n")
-	if faults := Of(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenario.Forever {
+	spec := parseWithFaults(t, "  - {process: exponential, mtbf: 1 h, each: broker, kind: disk_loss}\n")
+	if faults := Draw(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenario.Forever {
 		t.Errorf("%d faults, want one of each of 20 brokers", len(faults))
 	}
 }

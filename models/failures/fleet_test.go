@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// century is a cluster of six brokers in three racks, which runs for a hundred years.
-func century(t *testing.T, faults string) *scenario.Spec {
+// centuryScenario returns a hundred-year scenario with six brokers in three racks.
+func centuryScenario(t *testing.T, faults string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: years
 duration: 36500 d
@@ -29,18 +29,18 @@ faults:
 	return spec
 }
 
-// only leaves the random faults of one cause.
-func only(spec *scenario.Spec, cause string) *scenario.Spec {
-	one := *spec
-	one.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.Process.Cause != cause })
-	return &one
+// withOnlyCause returns spec with only the random faults of one cause.
+func withOnlyCause(spec *scenario.Spec, cause string) *scenario.Spec {
+	filtered := *spec
+	filtered.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.Process.Cause != cause })
+	return &filtered
 }
 
-// TestFleetsFailAsOftenAsPublished: brokers hit a year, by hand from the mean times between
-// failures and the shares that the fleet rests on.
-func TestFleetsFailAsOftenAsPublished(t *testing.T) {
+// TestFleetFailureRatesMatchPublishedValues checks the number of affected brokers per year against
+// values computed by hand from each fleet's MTBFs and shares.
+func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 	t.Parallel()
-	for fleet, causes := range map[string]map[string]struct{ perYear, atOnce float64 }{
+	for fleet, causes := range map[string]map[string]struct{ perYear, brokersPerFailure float64 }{
 		"aws_nvme": {
 			"a process crashes": {6 * 8766. / 4400, 1}, "a broker freezes": {6 * 8766. / 17500, 1}, "a machine reboots": {6 * 8766. / 17500, 2},
 			"a machine is gone": {6 * 8766. / 88000, 2}, "a disk dies": {6 * 0.01, 1}, "a zone is out": {3 * 0.03 * 2 * 0.5, 2},
@@ -51,67 +51,70 @@ func TestFleetsFailAsOftenAsPublished(t *testing.T) {
 			"a rack is out": {3 * 0.7, 1}, "the room is out": {6, 6},
 		},
 	} {
-		spec := century(t, "  - {fleet: "+fleet+"}\n")
+		spec := centuryScenario(t, "  - {fleet: "+fleet+"}\n")
 		for cause, want := range causes {
-			hit, one, runs := 0.0, only(spec, cause), uint64(20)
+			affected, filtered, runs := 0.0, withOnlyCause(spec, cause), uint64(20)
 			if want.perYear > 1 {
 				runs = 1
 			}
 			years := float64(runs) * 36500 / 365.25
 			for seed := range runs {
-				hit += float64(len(Of(one, seed).Faults))
+				affected += float64(len(Draw(filtered, seed).Faults))
 			}
-			// Four standard errors of a Poisson number of failures, each of which hits so many.
-			if within := 4 * math.Sqrt(want.perYear*years*want.atOnce); math.Abs(hit-want.perYear*years) > within {
-				t.Errorf("%s, %s: %.0f brokers in %.0f years, want %.0f ± %.0f", fleet, cause, hit, years, want.perYear*years, within)
+			// The tolerance is four standard errors of a Poisson number of failures, each of which
+			// affects brokersPerFailure brokers.
+			if tolerance := 4 * math.Sqrt(want.perYear*years*want.brokersPerFailure); math.Abs(affected-want.perYear*years) > tolerance {
+				t.Errorf("%s, %s: %.0f brokers in %.0f years, want %.0f ± %.0f", fleet, cause, affected, years, want.perYear*years, tolerance)
 			}
 		}
 	}
 }
 
-// TestMachinesFailInPairs: 37 % of failures come within two minutes of another one, in the same rack
-// (Ford et al., OSDI 2010, 4.1).
+// TestMachinesFailInPairs checks that 37 % of failures occur within two minutes of another one in
+// the same rack (Ford et al., OSDI 2010, 4.1).
 func TestMachinesFailInPairs(t *testing.T) {
 	t.Parallel()
-	spec := only(century(t, "  - {fleet: aws_ebs, rates: high}\n"), "a machine reboots")
+	spec := withOnlyCause(centuryScenario(t, "  - {fleet: aws_ebs, rates: high}\n"), "a machine reboots")
 	pairs, all := 0.0, 0.0
 	for seed := range uint64(5) {
-		faults := Of(spec, seed).Faults
+		faults := Draw(spec, seed).Faults
 		for i := range faults {
 			all++
 			if near := func(j int) bool {
 				return j >= 0 && j < len(faults) && (faults[i].At-faults[j].At).Abs() <= 2*time.Minute &&
-					faults[i].Target.Node%3 == faults[j].Target.Node%3 // three racks, filled in turn
+					faults[i].Target.Node%3 == faults[j].Target.Node%3 // brokers are assigned to three racks round-robin
 			}; near(i-1) || near(i+1) {
 				pairs++
 			}
 		}
 	}
-	// Four standard errors, where two at a time are one choice.
-	if within := 4 * math.Sqrt(2*0.37*0.63/all); math.Abs(pairs/all-0.37) > within {
-		t.Errorf("%.3f of %.0f failures come with another one, want 0.37 ± %.3f", pairs/all, all, within)
+	// The tolerance is four standard errors, counting each pair as one random event.
+	if tolerance := 4 * math.Sqrt(2*0.37*0.63/all); math.Abs(pairs/all-0.37) > tolerance {
+		t.Errorf("%.3f of %.0f failures come with another one, want 0.37 ± %.3f", pairs/all, all, tolerance)
 	}
 }
 
-// TestAFleetChangesNoOtherDraws: the same crashes come beside a fleet, which has crashes too.
-func TestAFleetChangesNoOtherDraws(t *testing.T) {
+// TestFleetDoesNotChangeOtherRandomFaults checks that a scenario's own crashes stay the same when a
+// fleet, which also has crashes, is added.
+func TestFleetDoesNotChangeOtherRandomFaults(t *testing.T) {
 	t.Parallel()
-	const own = "  - {process: exponential, mtbf: 900 h, each: broker, kind: broker_crash, duration: 7 min}\n"
-	alone := Of(century(t, own), 7).Faults
-	beside := slices.DeleteFunc(Of(century(t, own+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
-	if len(alone) < 1000 || !reflect.DeepEqual(alone, beside) {
-		t.Errorf("%d crashes alone, %d beside a fleet", len(alone), len(beside))
+	const crashes = "  - {process: exponential, mtbf: 900 h, each: broker, kind: broker_crash, duration: 7 min}\n"
+	alone := Draw(centuryScenario(t, crashes), 7).Faults
+	withFleet := slices.DeleteFunc(Draw(centuryScenario(t, crashes+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
+	if len(alone) < 1000 || !reflect.DeepEqual(alone, withFleet) {
+		t.Errorf("%d crashes alone, %d beside a fleet", len(alone), len(withFleet))
 	}
 }
 
-// TestWhoIsHitTogether: how many, where, and how far apart.
-func TestWhoIsHitTogether(t *testing.T) {
+// TestCorrelatedFailureTargets checks how many brokers a correlated failure affects, in which
+// racks, and how far apart in time.
+func TestCorrelatedFailureTargets(t *testing.T) {
 	t.Parallel()
-	for words, check := range map[string]func(failure []scenario.Fault) bool{
+	for settings, check := range map[string]func(failure []scenario.Fault) bool{
 		"each: broker, together: 2, within: 1 min, kind: broker_crash": func(f []scenario.Fault) bool {
 			return len(f) == 2 && f[0].Target.Node%3 == f[1].Target.Node%3 && f[0].Target.Node != f[1].Target.Node && f[1].At > f[0].At
 		},
-		"each: broker, together: 9, kind: broker_crash": func(f []scenario.Fault) bool { return len(f) == 2 }, // a rack has no more
+		"each: broker, together: 9, kind: broker_crash": func(f []scenario.Fault) bool { return len(f) == 2 }, // a rack has only two brokers
 		"each: cluster, together: 4, kind: broker_stop": func(f []scenario.Fault) bool { return len(f) == 4 && f[3].At == f[0].At },
 		"each: rack, kind: machine_loss":                func(f []scenario.Fault) bool { return len(f) == 1 && f[0].Target.Kind == scenario.TargetRack },
 		"each: rack, emptied: 100 %, kind: machine_loss": func(f []scenario.Fault) bool {
@@ -122,7 +125,7 @@ func TestWhoIsHitTogether(t *testing.T) {
 			return last.Kind == scenario.TargetLeaderOf && f[0].Target.Kind == scenario.TargetFollowerOf && len(f) == 3-last.Topic
 		},
 	} {
-		faults := Of(century(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+words+"}\n"), 1).Faults
+		faults := Draw(centuryScenario(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+settings+"}\n"), 1).Faults
 		failures := 0
 		for begin := 0; begin < len(faults); failures++ {
 			end := begin + 1
@@ -130,13 +133,13 @@ func TestWhoIsHitTogether(t *testing.T) {
 				end++
 			}
 			if !check(faults[begin:end]) {
-				t.Errorf("%s: %+v", strings.TrimSpace(words), faults[begin:end])
+				t.Errorf("%s: %+v", strings.TrimSpace(settings), faults[begin:end])
 				break
 			}
 			begin = end
 		}
 		if failures < 50 {
-			t.Errorf("%s: %d failures", words, failures)
+			t.Errorf("%s: %d failures", settings, failures)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 // Approximations lists the metrics that can differ from the batch model's in this scenario by more than
 // the tolerances of docs/days.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
 // difference that is not listed.
-func (p *Plane) Approximations() []result.Approximation {
+func (p *Model) Approximations() []result.Approximation {
 	c := p.plan.conditions()
 	var list []result.Approximation
 	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), c.consumerApproximations()) {
@@ -22,7 +22,8 @@ func (p *Plane) Approximations() []result.Approximation {
 	return list
 }
 
-// An approximation is a known limit of the flow model, and whether the scenario meets it.
+// An approximation describes a known limitation of the flow model and whether it applies to the
+// scenario.
 type approximation struct {
 	applies             bool
 	metrics, statistics []string
@@ -30,63 +31,65 @@ type approximation struct {
 	reason              string
 }
 
-// conditions are the properties of a scenario on which approximations depend.
+// conditions holds the properties of a scenario that determine which approximations apply.
 type conditions struct {
-	producers, consumers bool // the scenario has any
+	hasProducers, hasConsumers bool // the scenario has at least one
 
 	brokerFails     bool
-	brokerStalls    bool // a failure makes writes wait: it is no controlled shutdown, or it leaves too few replicas
+	brokerStalls    bool // writes stall: an uncontrolled shutdown, or too few replicas remain
 	lastReplicaLost bool
-	reassigns       bool
-	throttles       bool // a reassignment has a throttle
+	hasReassignment bool
+	hasThrottle     bool // a reassignment has a throttle
 
-	keyless, acksNone, transactions, bursts bool // of any producer
-	producerQuota, consumerQuota            bool
+	hasKeylessProducer, acksNone, hasTransactions, hasBursts bool // true if any producer has the property
+	producerQuota, consumerQuota                             bool
 
-	rebalances, slowsDown, fastConsumers, longPolls, overloaded, commitsEachPoll bool // of any group
+	hasRebalances, hasSlowDownstream, fastConsumers, longPolls, overloaded, commitsEachPoll bool // true if any group has the property
 }
 
 const (
-	// fastRecord is the processing time below which a consumer keeps pace with a producer that flushes its
-	// buffer: a Java producer sends about one batch of 16 KB per millisecond and partition.
-	fastRecord = 500 * time.Microsecond
-	// longPoll is the processing time of a full poll from which it noticeably delays a commit.
-	longPoll = time.Second
+	// fastRecordTime is the processing time per record below which a consumer keeps pace with a
+	// producer that flushes its buffer. A Java producer sends about one 16 KB batch per millisecond
+	// and partition.
+	fastRecordTime = 500 * time.Microsecond
+	// longPollTime is the processing time of a full poll above which the poll noticeably delays a
+	// commit.
+	longPollTime = time.Second
 )
 
 func (p *plan) conditions() conditions {
-	c := conditions{producers: len(p.spec.Producers) > 0, consumers: len(p.spec.Groups) > 0}
+	c := conditions{hasProducers: len(p.spec.Producers) > 0, hasConsumers: len(p.spec.Groups) > 0}
 	for i := range p.spec.Faults {
-		c.noteFault(p.spec, &p.spec.Faults[i])
+		c.addFault(p.spec, &p.spec.Faults[i])
 	}
 	for i := range p.spec.Producers {
 		x := &p.spec.Producers[i]
-		c.keyless = c.keyless || x.Keys.Count == 0
+		c.hasKeylessProducer = c.hasKeylessProducer || x.Keys.Count == 0
 		c.acksNone = c.acksNone || x.Config.Acks == scenario.AcksNone
-		c.transactions = c.transactions || x.Config.Transactional
-		c.bursts = c.bursts || len(x.Rate.Bursts) > 0
-		c.producerQuota = c.producerQuota || p.writers[i].held != nil
+		c.hasTransactions = c.hasTransactions || x.Config.Transactional
+		c.hasBursts = c.hasBursts || len(x.Rate.Bursts) > 0
+		c.producerQuota = c.producerQuota || p.producers[i].throttle != nil
 	}
 	for i := range p.spec.Groups {
 		g := &p.spec.Groups[i]
 		record := g.Processing.Time / time.Duration(max(1, g.Processing.Threads))
-		c.rebalances = c.rebalances || g.Autoscaler != nil
-		c.fastConsumers = c.fastConsumers || record <= fastRecord
-		c.longPolls = c.longPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPoll.Seconds()
-		c.overloaded = c.overloaded || p.peakRate(g)*record.Seconds() > float64(g.MostMembers())
+		c.hasRebalances = c.hasRebalances || g.Autoscaler != nil
+		c.fastConsumers = c.fastConsumers || record <= fastRecordTime
+		c.longPolls = c.longPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPollTime.Seconds()
+		c.overloaded = c.overloaded || p.peakRate(g)*record.Seconds() > float64(g.MaxMembers())
 		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenario.CommitAfterProcessing
-		c.consumerQuota = c.consumerQuota || p.nearsQuota(p.allowances[i])
+		c.consumerQuota = c.consumerQuota || p.nearsQuota(p.groupQuotas[i])
 	}
 	return c
 }
 
-func (c *conditions) noteFault(spec *scenario.Spec, f *scenario.Fault) {
+func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	if f.Move != nil {
-		c.reassigns, c.throttles = true, c.throttles || f.Move.Throttle != scenario.Unthrottled
+		c.hasReassignment, c.hasThrottle = true, c.hasThrottle || f.Move.Throttle != scenario.Unthrottled
 	}
-	if !hitsBrokers(f.Kind) || f.Target.Kind == scenario.TargetMember {
-		c.rebalances = c.rebalances || f.Target.Kind == scenario.TargetMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
-		c.slowsDown = c.slowsDown || f.Kind == scenario.SlowDownstream
+	if !isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetMember {
+		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+		c.hasSlowDownstream = c.hasSlowDownstream || f.Kind == scenario.SlowDownstream
 		return
 	}
 	c.brokerFails = true
@@ -94,40 +97,40 @@ func (c *conditions) noteFault(spec *scenario.Spec, f *scenario.Fault) {
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		c.brokerStalls = c.brokerStalls || t.ReplicationFactor == t.EffectiveMinISR()
-		c.lastReplicaLost = c.lastReplicaLost || t.ReplicationFactor == 1 && f.Kind.Traits().Destroys
+		c.lastReplicaLost = c.lastReplicaLost || t.ReplicationFactor == 1 && f.Kind.Traits().DestroysData
 	}
 }
 
-// peakRate is an upper bound on the records per second that a group receives.
+// peakRate returns an upper bound on the records per second that a group receives.
 func (p *plan) peakRate(g *scenario.Group) (rate float64) {
 	for _, topic := range g.Topics {
 		for _, i := range p.byTopic[topic] {
-			rate += p.streams[i].highest(0, p.streams[i].curve.End())
+			rate += p.streams[i].peakRate(0, p.streams[i].curve.End())
 		}
 	}
 	return rate
 }
 
 // nearsQuota reports whether a client's peak rate is more than half of what one of its quotas allows.
-func (p *plan) nearsQuota(a *allowance) bool {
-	return a != nil && slices.ContainsFunc(a.own, func(c claim) bool {
+func (p *plan) nearsQuota(a *quotaAllowance) bool {
+	return a != nil && slices.ContainsFunc(a.claims, func(c quotaClaim) bool {
 		peak := 0.0
 		for _, i := range c.streams {
-			peak += p.streams[i].highest(0, p.streams[i].curve.End())
+			peak += p.streams[i].peakRate(0, p.streams[i].curve.End())
 		}
-		return peak > c.most/2
+		return peak > c.maxRate/2
 	})
 }
 
 func (c *conditions) brokerApproximations() []approximation {
 	return []approximation{
 		{
-			applies: c.producers, bias: result.TooLow,
+			applies: c.hasProducers, bias: result.TooLow,
 			metrics: []string{"network.in", "network.out", "disk.write"}, statistics: []string{"p99", "max"},
 			reason: "Broker traffic is computed from average rates, without bursts of a few seconds.",
 		},
 		{
-			applies: c.producers, bias: result.TooLow, metrics: []string{"broker.utilization.peak"},
+			applies: c.hasProducers, bias: result.TooLow, metrics: []string{"broker.utilization.peak"},
 			reason: "Utilization is computed from average rates, without bursts of a few seconds.",
 		},
 		{
@@ -136,20 +139,20 @@ func (c *conditions) brokerApproximations() []approximation {
 			reason: "The traffic of a returning broker is left out if it catches up within a second or was paused briefly.",
 		},
 		{
-			applies: c.reassigns, metrics: []string{"network.out"},
+			applies: c.hasReassignment, metrics: []string{"network.out"},
 			reason: "After a reassignment, the preferred leader takes over at once instead of at the controller's next check.",
 		},
 		{
-			applies: c.reassigns, bias: result.TooHigh, metrics: []string{"broker.utilization.peak"},
+			applies: c.hasReassignment, bias: result.TooHigh, metrics: []string{"broker.utilization.peak"},
 			reason: "A small replica counts as written to disk when it is copied, although the page cache spreads the writes.",
 		},
 		{
-			applies: c.throttles, bias: result.TooLow,
+			applies: c.hasThrottle, bias: result.TooLow,
 			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records"}, statistics: []string{"value", "p99", "max"},
 			reason: "A replication throttle works in bursts and can hold up a partition for several seconds. The model uses an even rate.",
 		},
 		{
-			applies: c.brokerFails || c.reassigns, metrics: []string{"loss.bound.acked"},
+			applies: c.brokerFails || c.hasReassignment, metrics: []string{"loss.bound.acked"},
 			reason: "The bound uses estimated times at which brokers stop and rejoin the ISR.",
 		},
 		{
@@ -160,10 +163,10 @@ func (c *conditions) brokerApproximations() []approximation {
 }
 
 func (c *conditions) producerApproximations() []approximation {
-	leaderChanges := c.brokerFails || c.reassigns
+	leaderChanges := c.brokerFails || c.hasReassignment
 	return []approximation{
 		{
-			applies: c.keyless && c.brokerStalls, bias: result.TooHigh,
+			applies: c.hasKeylessProducer && c.brokerStalls, bias: result.TooHigh,
 			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.records", "lag.time", "lag.committed", "lag.drain"},
 			reason:  "Producers without keys avoid a partition that stalls, but the model sends it an equal share until the broker is fenced.",
 		},
@@ -177,12 +180,12 @@ func (c *conditions) producerApproximations() []approximation {
 			reason:  "The losses of a producer with acks=0 are counted only for the first seconds after a leader change.",
 		},
 		{
-			applies: c.transactions && c.brokerFails, bias: result.TooLow,
+			applies: c.hasTransactions && c.brokerFails, bias: result.TooLow,
 			metrics: []string{"produce.latency", "delivery.latency", "lag.time", "lag.records", "lag.committed"},
 			reason:  "A transaction that waits for one partition holds up its producer's other partitions, which the model leaves out.",
 		},
 		{
-			applies: c.brokerStalls && c.consumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},
+			applies: c.brokerStalls && c.hasConsumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},
 			reason: "Records that a producer retries after a broker failure are not counted as reordered.",
 		},
 		{
@@ -203,7 +206,7 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason: "Consumers that need at most 0.5 ms per record clear a backlog about as fast as it is written, so its peak is very short.",
 		},
 		{
-			applies: c.consumers && (c.brokerFails || c.longPolls || c.bursts), bias: result.TooLow,
+			applies: c.hasConsumers && (c.brokerFails || c.longPolls || c.hasBursts), bias: result.TooLow,
 			metrics: []string{"lag.committed"}, statistics: []string{"p99", "max"},
 			reason: "The model leaves out commits that wait for a new coordinator or a long poll, and averages short bursts of traffic.",
 		},
@@ -216,7 +219,7 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason: "Fast consumers can clear a backlog between two samples of their lag. The model always counts the backlog's age.",
 		},
 		{
-			applies: c.longPolls && c.rebalances, metrics: []string{"rebalance.pause"},
+			applies: c.longPolls && c.hasRebalances, metrics: []string{"rebalance.pause"},
 			reason: "A reassigned partition waits behind long polls of other partitions, in an order that the model draws at random.",
 		},
 		{
@@ -228,11 +231,11 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason: "A group commits its offsets for every poll, and the traffic of commits is not counted.",
 		},
 		{
-			applies: c.slowsDown, bias: result.TooLow, metrics: []string{"delivery.latency"}, statistics: []string{"p99", "max"},
+			applies: c.hasSlowDownstream, bias: result.TooLow, metrics: []string{"delivery.latency"}, statistics: []string{"p99", "max"},
 			reason: "A slow consumer works through its backlog partition by partition, but the model takes the oldest records first.",
 		},
 		{
-			applies: c.keyless && c.rebalances, bias: result.TooLow, metrics: []string{"rebalance.pause"},
+			applies: c.hasKeylessProducer && c.hasRebalances, bias: result.TooLow, metrics: []string{"rebalance.pause"},
 			reason: "A producer without keys fills one partition at a time. The wait of a partition for its next record is not counted.",
 		},
 		{

@@ -8,55 +8,57 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// TestStateIsLoadedFirst: when a member dies the others load its part of the state before
-// they read its partitions, and go on from the last checkpoint.
-func TestStateIsLoadedFirst(t *testing.T) {
+// TestNewOwnerRestoresStateBeforeConsuming checks that after a member crashes, the other members
+// restore its state before they consume its partitions, and continue from the last checkpoint.
+func TestNewOwnerRestoresStateBeforeConsuming(t *testing.T) {
 	t.Parallel()
-	const dies = "faults: [{at: 10 min, kind: consumer_crash, target: member 2 of g}]\n"
+	const crashFault = "faults: [{at: 10 min, kind: consumer_crash, target: member 2 of g}]\n"
 	const restore = 100 * unit.ByteRate(unit.MB)
 	for _, c := range []struct {
 		load, checkpoint time.Duration
 	}{{0, time.Second}, {10 * time.Second, time.Second}, {10 * time.Second, time.Minute}} {
-		// Each of 12 partitions takes so long to load, and each of the three others gets one.
-		state := scenario.State{Size: unit.Bytes(float64(restore) * 12 * c.load.Seconds()), Checkpoint: c.checkpoint, Restore: restore}
-		spec := specOf(t, hour+dies)
+		// Each of the 12 partitions takes c.load to restore, and each of the three surviving
+		// members receives one.
+		state := scenario.GroupState{Size: unit.Bytes(float64(restore) * 12 * c.load.Seconds()), Checkpoint: c.checkpoint, Restore: restore}
+		spec := parseSpec(t, oneHourScenario+crashFault)
 		spec.Groups[0].State = &state
-		g := live(spec)
-		const session = 45 * time.Second // and a heartbeat of 3 s, until the others hear of it
-		if pause := g.seen.pause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
-			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.seen.pause, session, c.load)
+		g := simulateGroup(spec)
+		const session = 45 * time.Second // the others notice up to one 3 s heartbeat later
+		if pause := g.metrics.longestPause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
+			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.metrics.longestPause, session, c.load)
 		}
-		if most := 300 * c.checkpoint.Seconds(); g.seen.again[0] <= 0 || g.seen.again[0] > most {
-			t.Errorf("%.0f records were processed again; 300 a second came since a checkpoint at most %v ago", g.seen.again[0], c.checkpoint)
+		if most := 300 * c.checkpoint.Seconds(); g.metrics.duplicates[0] <= 0 || g.metrics.duplicates[0] > most {
+			t.Errorf("%.0f records were processed again; 300 a second came since a checkpoint at most %v ago", g.metrics.duplicates[0], c.checkpoint)
 		}
 	}
 }
 
-// TestRetentionOvertakesReaders who are away for 40 min, where segments of a minute are kept
-// for ten.
-func TestRetentionOvertakesReaders(t *testing.T) {
+// TestRetentionDeletesUnreadRecords stops all consumers for 40 minutes on a topic with one-minute
+// segments and ten minutes of retention.
+func TestRetentionDeletesUnreadRecords(t *testing.T) {
 	t.Parallel()
-	const away = "faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n"
-	const minute = 60 * 1200.0 // records
+	const stopFault = "faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n"
+	const minute = 60 * 1200.0 // records per minute
 	for _, c := range []struct {
 		name, topic, reset string
-		deleted, skipped   float64 // minutes
+		deleted, skipped   float64 // in minutes of records
 	}{
 		{"by time", "{retention.ms: 600000, segment.ms: 60000}", "earliest", 29.5, 0},
-		// 12 partitions get 100 KiB/s each: 6,000 KiB a minute.
+		// Each of the 12 partitions receives 100 KiB/s, or 6,000 KiB per minute.
 		{"by size", "{retention.bytes: 61440000, segment.bytes: 6144000}", "earliest", 29.5, 0},
 		{"read on from the end", "{retention.ms: 600000, segment.ms: 60000}", "latest", 29.5, 10.5},
 		{"kept", "{retention.ms: -1}", "latest", 0, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			g := readersOf(t, hour+away, "topics.t.config", c.topic, "consumers.g.config", "{auto.offset.reset: "+c.reset+"}",
+			g := parseAndSimulateGroup(t, oneHourScenario+stopFault, "topics.t.config", c.topic, "consumers.g.config", "{auto.offset.reset: "+c.reset+"}",
 				"cluster.config.log.retention.check.interval.ms", "60000")
-			e := g.ends[0]
+			e := g.unprocessed[0]
 			for _, x := range []struct {
 				what      string
 				got, want float64
-			}{{"deleted", e.deleted, c.deleted}, {"skipped", e.skipped, c.skipped}, {"still waiting", e.waits, 0}} {
-				// A segment more or less, by when its last look was.
+			}{{"deleted", e.deleted, c.deleted}, {"skipped", e.skipped, c.skipped}, {"still waiting", e.pending, 0}} {
+				// Allow one segment of error, which depends on the time of the last retention
+				// check.
 				if x.got < (x.want-1)*minute || x.got > (x.want+1)*minute || x.want == 0 && x.got > 1 {
 					t.Errorf("%.1f minutes of records were %s, want %.1f", x.got/minute, x.what, x.want)
 				}
@@ -65,32 +67,35 @@ func TestRetentionOvertakesReaders(t *testing.T) {
 	}
 }
 
-// TestASilentTopicExpires: its active segment goes too, once nothing has come for retention.ms.
-// Until minute 10 all was read; what came until minute 20 is old from minute 30 on.
-func TestASilentTopicExpires(t *testing.T) {
+// TestActiveSegmentOfIdleTopicExpires checks that the active segment is deleted once nothing has
+// arrived for retention.ms. Consumers stop at minute 10 and producers at minute 20, so the unread
+// records expire at minute 30.
+func TestActiveSegmentOfIdleTopicExpires(t *testing.T) {
 	t.Parallel()
-	const minute = 60 * 1200.0 // records
-	g := readersOf(t, hour+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
+	const minute = 60 * 1200.0 // records per minute
+	g := parseAndSimulateGroup(t, oneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
 		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 20 min, rate: 0/s}]}", "topics.t.config", "{retention.ms: 600000}")
-	if got := g.ends[0].deleted; got < 9.9*minute || got > 10.1*minute {
+	if got := g.unprocessed[0].deleted; got < 9.9*minute || got > 10.1*minute {
 		t.Errorf("%.1f minutes of records were deleted, want 10", got/minute)
 	}
 }
 
-// TestLooksAtOldSegments: brokers look every 5 min from their own starts on, and not all of them
-// as the day does. Members are away from minute 10 to 25; records are kept for a minute, in segments
-// of one. So the last look deletes 9 to 13 minutes of unread records, by when it is.
-func TestLooksAtOldSegments(t *testing.T) {
+// TestRetentionChecksHaveRandomPhase checks that the 5-minute retention checks are not aligned with
+// the start of the run. Members are down from minute 10 to 25, and both retention and segments are
+// one minute long. The last check therefore deletes 9 to 13 minutes of unread records, depending on
+// its phase.
+func TestRetentionChecksHaveRandomPhase(t *testing.T) {
 	t.Parallel()
-	const minute, days = 60 * 1200.0, 100
-	spec := specOf(t, hour+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 15 min}]\n",
+	const minute, runs = 60 * 1200.0, 100
+	spec := parseSpec(t, oneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 15 min}]\n",
 		"topics.t.config", "{retention.ms: 60000, segment.ms: 60000}")
 	sum := 0.0
-	for seed := range uint64(days) {
-		sum += liveOf(spec, seed).ends[0].deleted / minute
+	for seed := range uint64(runs) {
+		sum += simulateGroupWithSeed(spec, seed).unprocessed[0].deleted / minute
 	}
-	// Whole minutes from 9 to 13 have a standard deviation of 1.4, and a mean of 100 a tenth of it.
-	if mean := sum / days; mean < 10.5 || mean > 11.5 {
+	// Whole minutes from 9 to 13 have a standard deviation of 1.4, so the mean of 100 runs has a
+	// standard error of 0.14.
+	if mean := sum / runs; mean < 10.5 || mean > 11.5 {
 		t.Errorf("%.2f minutes of records were deleted in the mean, want 11", mean)
 	}
 }

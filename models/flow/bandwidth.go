@@ -11,133 +11,136 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A clusterLoad is a sample of the regular load, which replicas that catch up compete with.
+// A clusterLoad is a sample of a cluster's regular load, with which lagging replicas compete for
+// bandwidth.
 type clusterLoad struct {
-	at, until sim.Time     // when it was taken, and when the next sample is due
-	inflow    []float64    // bytes/s by partition
-	logs      [2][]float64 // bytes by partition, when it was taken and length later
-	length    float64      // ns
-	rates     []float64    // records/s by stream
-	readers   []int        // groups by topic
-	outages   []*breakage  // by broker, from 1; nil if the broker is up
+	at, until     sim.Time       // time of this sample and of the next one
+	inflow        []float64      // bytes/s by partition
+	logBytes      [2][]float64   // bytes by partition, at the start and the end of the sample
+	durationNanos float64        // length of the sample period
+	rates         []float64      // records/s by stream
+	groupCounts   []int          // number of consuming groups, by topic
+	outages       []*brokerFault // indexed by broker ID; nil if the broker is up
 }
 
-// A budget is the bytes/s of a resource that are left in a step.
-type budget struct {
-	left  float64
-	users int // replicas that would take more
+// A bandwidthBudget holds the remaining capacity of one resource in the current step, in bytes/s.
+type bandwidthBudget struct {
+	remaining float64
+	users     int // number of replicas that want more bandwidth
 }
 
-// A carrier is a broker that sends or receives replicas that catch up.
-type carrier struct {
-	credit
-	hosts     []int32 // its partitions; may include some that have moved away
-	returning bool    // it is catching up after a fault, so it is not preferred as a leader
-	usual     traffic // of its in-sync replicas, in bytes/s
-	throttle  float64
-	dirty     float64 // bytes that it has fetched faster than its disk could write them
-	disk      float64 // bytes/s that the disk can write beside the usual traffic in this step
+// A brokerBandwidth tracks the bandwidth of a broker that sends or receives catch-up traffic.
+type brokerBandwidth struct {
+	burstCredit
+	partitions    []int32 // hosted partitions; may include some that were reassigned away
+	isCatchingUp  bool    // true after a fault; such a broker is not preferred as leader
+	regular       traffic // traffic of the in-sync replicas, in bytes/s
+	throttle      float64
+	dirtyBytes    float64 // bytes fetched but not yet written to disk
+	spareDiskRate float64 // disk write bytes/s left by the regular traffic in this step
 
-	in, out, read             budget
-	throttledIn, throttledOut budget
-	inbound, outbound         fetchCount // in this step
-	moved                     traffic    // bytes beyond the regular load in haulage.busy
+	in, out, read             bandwidthBudget
+	throttledIn, throttledOut bandwidthBudget
+	inbound, outbound         fetchStats // catch-up traffic in the current step
+	extraBytes                traffic    // bytes beyond the regular load since the last flush
 }
 
-// A fetchCount describes the catch-up traffic of one broker in one direction.
-type fetchCount struct {
+// fetchStats describes the catch-up traffic of one broker in one direction.
+type fetchStats struct {
 	rate                      float64 // bytes/s
 	peers, fetchers, replicas int
-	throttled                 bool // a throttle limits some of it
+	throttled                 bool // a throttle limits some of the traffic
 }
 
-// A line is the fetchers of one follower for one leader.
-type line struct {
-	ends     [2]kafka.BrokerID // leader and follower
-	rate     float64           // bytes/s that each fetcher can reach
-	fetchers []fetcher
-	busy     int // the last step in which it carried catch-up traffic
+// A fetcherPool holds the fetcher threads that one follower runs for one leader.
+type fetcherPool struct {
+	brokers        [2]kafka.BrokerID // leader and follower
+	ratePerFetcher float64           // maximum bytes/s of one fetcher
+	fetchers       []fetcher
+	lastBusyStep   int // last step in which the pool carried catch-up traffic
 }
 
 // A fetcher is one replica fetcher thread.
 type fetcher struct {
-	budget
-	busy int // the last step in which it carried catch-up traffic
+	bandwidthBudget
+	lastBusyStep int // last step in which the fetcher carried catch-up traffic
 }
 
-// loadSamples is how often the load of a short run is sampled at least.
-const loadSamples = 24
+// minLoadSamples is the minimum number of load samples in a short run.
+const minLoadSamples = 24
 
-// measureLoad samples the load, and finds the traffic that it causes on each broker.
-func (h *haulage) measureLoad() {
+// measureLoad samples the regular load and computes the traffic that it causes on each broker.
+func (h *catchUpSimulator) measureLoad() {
 	l := &h.load
-	ends, _ := h.ends()
-	l.at, l.until = h.now, min(ends, h.now.Add(max(min(copyStep, h.spec.Duration/loadSamples), h.spec.Duration/samples)))
+	ends, _ := h.endTimes()
+	l.at, l.until = h.now, min(ends, h.now.Add(max(min(catchUpSampleInterval, h.spec.Duration/minLoadSamples), h.spec.Duration/samplesPerRun)))
 	l.inflow, l.outages, l.rates = h.inflow(h.now), h.outagesAt(h.now), l.rates[:0]
 	for i := range h.streams {
 		l.rates = append(l.rates, h.streams[i].rate(h.now))
 	}
-	if l.readers == nil {
-		l.readers = h.readersOf()
+	if l.groupCounts == nil {
+		l.groupCounts = h.groupCountsByTopic()
 	}
 	for _, b := range h.brokers {
-		c := &h.carrier[b]
-		c.usual, c.hosts, c.returning = traffic{}, c.hosts[:0], false
+		c := &h.bandwidth[b]
+		c.regular, c.partitions, c.isCatchingUp = traffic{}, c.partitions[:0], false
 	}
-	for i := range h.broken {
-		b := &h.broken[i]
-		for _, at := range []sim.Time{b.at, h.cluster.fetchesFrom(b)} {
+	for i := range h.brokerFaults {
+		b := &h.brokerFaults[i]
+		for _, at := range []sim.Time{b.at, h.cluster.fetchResumeTime(b)} {
 			if at > h.now {
 				l.until = min(l.until, at)
 			}
 		}
 	}
-	l.logs, l.length = [2][]float64{h.logsWithPast(l.at), h.logsWithPast(l.until)}, float64(l.until-l.at)
-	for i := 0; i < len(h.jobs) && h.jobs[i].at <= h.now; i++ {
-		for k := 0; h.jobs[i].returns != nil && k < len(h.jobs[i].returns.brokers); k++ {
-			h.carrier[h.jobs[i].returns.brokers[k]].returning = true
+	l.logBytes, l.durationNanos = [2][]float64{h.logSizesWithHistory(l.at), h.logSizesWithHistory(l.until)}, float64(l.until-l.at)
+	for i := 0; i < len(h.jobs) && h.jobs[i].dueAt <= h.now; i++ {
+		for k := 0; h.jobs[i].brokerFault != nil && k < len(h.jobs[i].brokerFault.brokers); k++ {
+			h.bandwidth[h.jobs[i].brokerFault.brokers[k]].isCatchingUp = true
 		}
 	}
-	h.accountAll()
+	h.computeRegularTraffic()
 }
 
-// accountAll finds the partitions and the regular traffic of each broker.
-func (h *haulage) accountAll() {
-	for p, replicas := range h.placed {
-		if h.cluster.clusterOf(replicas[0]) != h.which {
+// computeRegularTraffic computes the hosted partitions and the regular traffic of each broker.
+func (h *catchUpSimulator) computeRegularTraffic() {
+	for p, replicas := range h.replicas {
+		if h.cluster.clusterOf(replicas[0]) != h.clusterIndex {
 			continue
 		}
 		for _, b := range replicas {
-			h.carrier[b].hosts = append(h.carrier[b].hosts, int32(p))
+			h.bandwidth[b].partitions = append(h.bandwidth[b].partitions, int32(p))
 		}
 		if _, inSync := h.leaderOf(int32(p)); inSync < len(replicas) && !h.acceptsWrites(int32(p), inSync) {
 			h.load.inflow[p] = 0
 		}
-		h.account(int32(p), 1)
+		h.applyRegularTraffic(int32(p), 1)
 	}
 }
 
-// logsWithPast returns the bytes of each partition, including what was written before the run began.
-func (d *day) logsWithPast(at sim.Time) []float64 {
-	if d.past == 0 {
-		return d.logs(at, meanLog)
+// logSizesWithHistory returns the size of each partition in bytes, including data written before
+// the run began.
+func (d *simulation) logSizesWithHistory(at sim.Time) []float64 {
+	if d.priorUptime == 0 {
+		return d.logSizes(at, meanRetentionExcess)
 	}
-	logs := d.byPartition(func(s *stream) float64 { return s.records(0, s.curve.End()) / s.curve.End().Sub(0).Seconds() })
+	logs := d.bytesByPartition(func(s *stream) float64 { return s.records(0, s.curve.End()) / s.curve.End().Sub(0).Seconds() })
 	for p, rate := range logs {
 		topic, _ := d.cluster.topicOf(int32(p))
-		logs[p] = d.spec.Keeps(topic, rate, d.past+at.Sub(0), meanLog)
+		logs[p] = d.spec.RetainedBytes(topic, rate, d.priorUptime+at.Sub(0), meanRetentionExcess)
 	}
 	return logs
 }
 
-// logSize is the bytes that the leader of a partition holds now, at least 1.
-func (h *haulage) logSize(p int32) float64 {
+// logSize returns the current size of a partition's log on its leader in bytes, at least 1.
+func (h *catchUpSimulator) logSize(p int32) float64 {
 	l := &h.load
-	return max(1, l.logs[0][p]+(l.logs[1][p]-l.logs[0][p])*float64(h.now-l.at)/l.length)
+	return max(1, l.logBytes[0][p]+(l.logBytes[1][p]-l.logBytes[0][p])*float64(h.now-l.at)/l.durationNanos)
 }
 
-// lag returns the replica of a partition on a broker if it is catching up, else nil.
-func (h *haulage) lag(p int32, b kafka.BrokerID) *newCopy {
+// findLagging returns the replica of partition p on broker b if it is catching up, and nil
+// otherwise.
+func (h *catchUpSimulator) findLagging(p int32, b kafka.BrokerID) *laggingReplica {
 	for _, c := range h.lagging[p] {
 		if c.broker == b {
 			return c
@@ -146,209 +149,216 @@ func (h *haulage) lag(p int32, b kafka.BrokerID) *newCopy {
 	return nil
 }
 
-func (h *haulage) isInSync(p int32, b kafka.BrokerID) bool {
-	return h.load.outages[b] == nil && h.lag(p, b) == nil
+func (h *catchUpSimulator) isInSync(p int32, b kafka.BrokerID) bool {
+	return h.load.outages[b] == nil && h.findLagging(p, b) == nil
 }
 
 // leaderOf returns the leader of a partition, or NoBroker, and the size of its ISR.
-func (h *haulage) leaderOf(p int32) (leader kafka.BrokerID, inSync int) {
+func (h *catchUpSimulator) leaderOf(p int32) (leader kafka.BrokerID, inSync int) {
 	leader = kafka.NoBroker
-	for _, b := range h.placed[p] {
+	for _, b := range h.replicas[p] {
 		if !h.isInSync(p, b) {
 			continue
 		}
-		if inSync++; leader == kafka.NoBroker || h.carrier[leader].returning && !h.carrier[b].returning {
+		if inSync++; leader == kafka.NoBroker || h.bandwidth[leader].isCatchingUp && !h.bandwidth[b].isCatchingUp {
 			leader = b
 		}
 	}
 	return leader, inSync
 }
 
-// account adds (sign 1) or removes (sign -1) the regular traffic of a partition's in-sync replicas.
-// New records for a replica that catches up are part of newCopy.gets instead.
-func (h *haulage) account(p int32, sign float64) {
+// applyRegularTraffic adds (sign 1) or removes (sign -1) the regular traffic of a partition's
+// in-sync replicas. New records for a lagging replica are counted in laggingReplica.fetchRate
+// instead.
+func (h *catchUpSimulator) applyRegularTraffic(p int32, sign float64) {
 	leader, inSync := h.leaderOf(p)
 	if leader == kafka.NoBroker {
 		return
 	}
 	rate := sign * h.load.inflow[p]
-	for _, b := range h.placed[p] {
+	for _, b := range h.replicas[p] {
 		if h.isInSync(p, b) {
-			h.carrier[b].usual.add(&traffic{in: rate, written: rate})
+			h.bandwidth[b].regular.add(&traffic{in: rate, written: rate})
 		}
 	}
 	topic, _ := h.cluster.topicOf(p)
-	h.carrier[leader].usual.out += rate * float64(inSync-1+h.load.readers[topic])
+	h.bandwidth[leader].regular.out += rate * float64(inSync-1+h.load.groupCounts[topic])
 }
 
-// change applies a change to a partition's replicas and updates the traffic of their brokers.
-func (h *haulage) change(p int32, apply func()) {
-	h.account(p, -1)
+// updateReplicas applies a change to a partition's replicas and updates the traffic of their
+// brokers.
+func (h *catchUpSimulator) updateReplicas(p int32, apply func()) {
+	h.applyRegularTraffic(p, -1)
 	apply()
-	h.account(p, 1)
+	h.applyRegularTraffic(p, 1)
 }
 
-// spare is about how many bytes/s a broker can receive beside its regular traffic, at least 1.
-func (h *haulage) spare(b kafka.BrokerID) float64 {
-	c := &h.carrier[b]
-	room := c.room(&c.usual, h.cluster.nodes[b-1].Hardware, leastCopying.Seconds())
+// spareBandwidth estimates how many bytes/s a broker can receive on top of its regular traffic. It
+// returns at least 1.
+func (h *catchUpSimulator) spareBandwidth(b kafka.BrokerID) float64 {
+	c := &h.bandwidth[b]
+	room := c.spareCapacity(&c.regular, h.cluster.brokers[b-1].Hardware, minCatchUpTime.Seconds())
 	return max(1, min(room.in, room.written))
 }
 
-// dirtyRoom is how many more bytes a broker's page cache takes before its disk limits what it fetches.
-func (h *haulage) dirtyRoom(b kafka.BrokerID) float64 {
-	return host.DirtyRoom(h.cluster.nodes[b-1].Hardware, h.carrier[b].usual.written) - h.carrier[b].dirty
+// freeDirtyBytes returns how many more bytes a broker's page cache can buffer before the disk
+// limits the fetch rate.
+func (h *catchUpSimulator) freeDirtyBytes(b kafka.BrokerID) float64 {
+	return host.DirtyHeadroom(h.cluster.brokers[b-1].Hardware, h.bandwidth[b].regular.written) - h.bandwidth[b].dirtyBytes
 }
 
-// The resources that a replica uses to catch up.
+// These constants index the resources that a replica uses to catch up.
 const (
-	sourceNetwork = iota
-	destination   // its network and its disk
+	sourceNetwork     = iota
+	destinationBroker // network and disk of the receiving broker
 	fetcherThread
 	sourceDisk
 	leaderThrottle
 	followerThrottle
-	resources
+	resourceCount
 )
 
-// A demand is a replica that wants bandwidth, with the resources that it uses.
-type demand struct {
-	*newCopy
+// A bandwidthDemand is a lagging replica's request for bandwidth, with the resources that it uses.
+type bandwidthDemand struct {
+	*laggingReplica
 	partition int32
-	uses      [resources]*budget // nil where unused
-	more      float64
+	budgets   [resourceCount]*bandwidthBudget // nil for resources that the replica does not use
+	increment float64
 }
 
-// share finds the rate of each replica for a step of at most the given length, and returns for how long they hold.
-func (h *haulage) share(longest time.Duration) time.Duration {
+// allocateBandwidth computes the fetch rate of each lagging replica for a step of at most the given
+// length. It returns how long these rates stay valid.
+func (h *catchUpSimulator) allocateBandwidth(longest time.Duration) time.Duration {
 	h.step++
-	fleet, seconds := float64(h.spec.Clusters[h.which].CopyRate()), max(longest, time.Millisecond).Seconds()
+	fleet, seconds := float64(h.spec.Clusters[h.clusterIndex].ReplicationRate()), max(longest, time.Millisecond).Seconds()
 	for _, b := range h.brokers {
-		c, machine := &h.carrier[b], h.cluster.nodes[b-1].Hardware
-		room := c.room(&c.usual, machine, seconds)
-		c.in.left, c.out.left, c.read.left, c.disk = room.in, room.out, c.reads(&c.usual, machine, seconds), room.written
-		if h.dirtyRoom(b) < 1 {
-			c.in.left = min(c.in.left, c.disk)
+		c, machine := &h.bandwidth[b], h.cluster.brokers[b-1].Hardware
+		room := c.spareCapacity(&c.regular, machine, seconds)
+		c.in.remaining, c.out.remaining, c.read.remaining, c.spareDiskRate = room.in, room.out, c.readCapacity(&c.regular, machine, seconds), room.written
+		if h.freeDirtyBytes(b) < 1 {
+			c.in.remaining = min(c.in.remaining, c.spareDiskRate)
 		}
-		c.throttledIn.left, c.throttledOut.left = c.throttle, c.throttle
-		c.inbound, c.outbound = fetchCount{}, fetchCount{}
+		c.throttledIn.remaining, c.throttledOut.remaining = c.throttle, c.throttle
+		c.inbound, c.outbound = fetchStats{}, fetchStats{}
 	}
 	h.demands = h.demands[:0]
-	h.each(h.addDemands)
-	if fleet > 0 { // a fleet's rate is how fast the backlog shrinks
-		limits := slices.Repeat([]float64{fleet}, len(h.carrier))
+	h.forEachActiveMove(h.addDemands)
+	if fleet > 0 { // the configured copy rate is the net rate at which the backlog shrinks
+		limits := slices.Repeat([]float64{fleet}, len(h.bandwidth))
 		for i := range h.demands {
 			limits[h.demands[i].broker] += h.load.inflow[h.demands[i].partition]
 		}
 		for _, b := range h.brokers {
-			h.carrier[b].in.left = min(h.carrier[b].in.left, limits[b])
+			h.bandwidth[b].in.remaining = min(h.bandwidth[b].in.remaining, limits[b])
 		}
 	}
-	divide(h.demands)
-	return h.untilChange(longest)
+	divideFairly(h.demands)
+	return h.timeToNextChange(longest)
 }
 
-// untilChange counts the fetches of a step, and returns when a replica has caught up or a page cache
-// is full, if that is sooner than longest.
-func (h *haulage) untilChange(longest time.Duration) time.Duration {
+// timeToNextChange updates the fetch statistics for a step. It returns the time until a replica
+// catches up or a page cache fills up, but at most longest.
+func (h *catchUpSimulator) timeToNextChange(longest time.Duration) time.Duration {
 	soonest := longest.Seconds()
 	for i := range h.demands {
 		c := &h.demands[i]
-		if gain := c.gets - h.load.inflow[c.partition]; gain > 0 {
-			soonest = min(soonest, c.lacks/gain)
+		if gain := c.fetchRate - h.load.inflow[c.partition]; gain > 0 {
+			soonest = min(soonest, c.missingBytes/gain)
 		}
-		if from, to := &h.carrier[c.source], &h.carrier[c.broker]; c.gets > 0 {
+		if from, to := &h.bandwidth[c.source], &h.bandwidth[c.broker]; c.fetchRate > 0 {
 			h.countFetch(c, &from.outbound, &to.inbound)
 		}
 	}
 	for _, b := range h.brokers {
-		if c := &h.carrier[b]; c.inbound.rate > max(0, c.disk) && h.dirtyRoom(b) >= 1 {
-			soonest = min(soonest, h.dirtyRoom(b)/(c.inbound.rate-c.disk))
+		if c := &h.bandwidth[b]; c.inbound.rate > max(0, c.spareDiskRate) && h.freeDirtyBytes(b) >= 1 {
+			soonest = min(soonest, h.freeDirtyBytes(b)/(c.inbound.rate-c.spareDiskRate))
 		}
 	}
 	return time.Duration(math.Ceil(soonest * float64(time.Second)))
 }
 
-// addDemands adds the demands of a partition's replicas that can fetch.
-func (h *haulage) addDemands(j *job, t *transit) {
-	if t.at != sim.Never && !j.isThrottled() {
+// addDemands adds a bandwidth demand for each lagging replica of a partition that is able to fetch.
+func (h *catchUpSimulator) addDemands(j *catchUpJob, t *partitionMove) {
+	if t.completedAt != sim.Never && !j.isThrottled() {
 		return
 	}
 	p := t.partition
 	leader, inSync := h.leaderOf(p)
 	if j.isThrottled() && leader != kafka.NoBroker {
-		h.charge(t, leader, inSync)
+		h.chargeThrottles(t, leader, inSync)
 	}
-	for i := range t.copies {
-		c := &t.copies[i]
-		if c.gets, c.source = 0, leader; c.lacks == 0 || leader == kafka.NoBroker || h.load.outages[c.broker] != nil {
+	for i := range t.replicas {
+		c := &t.replicas[i]
+		if c.fetchRate, c.source = 0, leader; c.missingBytes == 0 || leader == kafka.NoBroker || h.load.outages[c.broker] != nil {
 			continue
 		}
-		from, to := &h.carrier[leader], &h.carrier[c.broker]
-		h.connect(p, c)
-		x := demand{newCopy: c, partition: p, uses: [resources]*budget{sourceNetwork: &from.out, destination: &to.in, fetcherThread: &c.fetcher.budget}}
-		// The page cache holds what the leader wrote last, of all its partitions.
-		if c.cold = c.lacks*from.usual.written > h.load.inflow[p]*float64(h.cluster.nodes[leader-1].Hardware.PageCache); c.cold {
-			x.uses[sourceDisk] = &from.read
+		from, to := &h.bandwidth[leader], &h.bandwidth[c.broker]
+		h.assignFetcher(p, c)
+		x := bandwidthDemand{laggingReplica: c, partition: p, budgets: [resourceCount]*bandwidthBudget{sourceNetwork: &from.out, destinationBroker: &to.in, fetcherThread: &c.fetcher.bandwidthBudget}}
+		// The page cache holds the data that the leader wrote most recently, across all of its
+		// partitions.
+		if c.readsFromDisk = c.missingBytes*from.regular.written > h.load.inflow[p]*float64(h.cluster.brokers[leader-1].Hardware.PageCache); c.readsFromDisk {
+			x.budgets[sourceDisk] = &from.read
 		}
 		if j.isThrottled() {
-			x.uses[leaderThrottle], x.uses[followerThrottle] = &from.throttledOut, &to.throttledIn
+			x.budgets[leaderThrottle], x.budgets[followerThrottle] = &from.throttledOut, &to.throttledIn
 		}
 		h.demands = append(h.demands, x)
 	}
 }
 
-// charge subtracts the traffic of a partition's in-sync replicas from the throttles. It is never held back, but it
-// counts (ReplicaFetcherThread.processPartitionData, KafkaApis.sizeOfThrottledPartitions).
-func (h *haulage) charge(t *transit, leader kafka.BrokerID, inSync int) {
+// chargeThrottles subtracts the traffic of a partition's in-sync replicas from the throttle
+// budgets. Kafka never throttles this traffic but does count it
+// (ReplicaFetcherThread.processPartitionData, KafkaApis.sizeOfThrottledPartitions).
+func (h *catchUpSimulator) chargeThrottles(t *partitionMove, leader kafka.BrokerID, inSync int) {
 	rate, followers := h.load.inflow[t.partition], inSync-1
-	for i := range t.copies {
-		if c := &t.copies[i]; c.lacks == 0 && c.broker != leader && h.load.outages[c.broker] == nil {
-			h.carrier[c.broker].throttledIn.left -= rate
-			if !slices.Contains(h.placed[t.partition], c.broker) {
+	for i := range t.replicas {
+		if c := &t.replicas[i]; c.missingBytes == 0 && c.broker != leader && h.load.outages[c.broker] == nil {
+			h.bandwidth[c.broker].throttledIn.remaining -= rate
+			if !slices.Contains(h.replicas[t.partition], c.broker) {
 				followers++
 			}
 		}
 	}
 	if slices.Contains(t.from, leader) {
-		h.carrier[leader].throttledOut.left -= rate * float64(followers)
+		h.bandwidth[leader].throttledOut.remaining -= rate * float64(followers)
 	}
 }
 
-// connect finds the fetcher of a replica and gives it its full budget.
-func (h *haulage) connect(p int32, c *newCopy) {
-	if ends := [2]kafka.BrokerID{c.source, c.broker}; c.line == nil || c.line.ends != ends {
-		if h.lines[ends] == nil {
-			rate := batch.FetcherRate(h.cluster.nodes[c.source-1], h.cluster.nodes[c.broker-1])
-			h.lines[ends] = &line{ends: ends, rate: float64(rate), fetchers: make([]fetcher, h.spec.Clusters[h.which].Config.ReplicaFetchers)}
+// assignFetcher looks up the fetcher that serves a replica and resets the fetcher's budget.
+func (h *catchUpSimulator) assignFetcher(p int32, c *laggingReplica) {
+	if ends := [2]kafka.BrokerID{c.source, c.broker}; c.pool == nil || c.pool.brokers != ends {
+		if h.fetcherPools[ends] == nil {
+			rate := batch.MaxFetcherThroughput(h.cluster.brokers[c.source-1], h.cluster.brokers[c.broker-1])
+			h.fetcherPools[ends] = &fetcherPool{brokers: ends, ratePerFetcher: float64(rate), fetchers: make([]fetcher, h.spec.Clusters[h.clusterIndex].Config.ReplicaFetchers)}
 		}
-		c.line = h.lines[ends]
-		c.fetcher = h.fetcherOf(p, c.line)
+		c.pool = h.fetcherPools[ends]
+		c.fetcher = h.fetcherOf(p, c.pool)
 	}
-	c.fetcher.left = c.line.rate
+	c.fetcher.remaining = c.pool.ratePerFetcher
 }
 
-// fetcherOf returns the fetcher of a line that serves a partition.
-func (h *haulage) fetcherOf(p int32, l *line) *fetcher {
+// fetcherOf returns the fetcher in a pool that serves partition p.
+func (h *catchUpSimulator) fetcherOf(p int32, l *fetcherPool) *fetcher {
 	topic, number := h.cluster.topicOf(p)
 	return &l.fetchers[batch.FetcherNumber(h.spec.Topics[topic].Name, number, len(l.fetchers))]
 }
 
-// divide gives the demands even shares, and what some cannot use to the others. A few rounds come
-// close enough to max-min fairness.
-func divide(demands []demand) {
+// divideFairly gives all demands equal shares and redistributes the unused bandwidth. A few rounds
+// approximate max-min fairness closely enough.
+func divideFairly(demands []bandwidthDemand) {
 	const rounds = 4
 	for range rounds {
 		for i := range demands {
 			demands[i].register()
 		}
 		for i := range demands {
-			demands[i].findShare()
+			demands[i].limitToFairShare()
 		}
 		served := false
 		for i := range demands {
-			demands[i].take()
-			served = served || demands[i].more > 0
+			demands[i].consumeShare()
+			served = served || demands[i].increment > 0
 		}
 		if !served {
 			return
@@ -357,105 +367,108 @@ func divide(demands []demand) {
 }
 
 // isThrottled reports whether a throttle limited the demand.
-func (c *demand) isThrottled() bool {
-	return c.uses[leaderThrottle] != nil && min(c.uses[leaderThrottle].left, c.uses[followerThrottle].left) <= c.gets
+func (c *bandwidthDemand) isThrottled() bool {
+	return c.budgets[leaderThrottle] != nil && min(c.budgets[leaderThrottle].remaining, c.budgets[followerThrottle].remaining) <= c.fetchRate
 }
 
 // register counts a demand as a user of its resources, unless one of them is exhausted.
-func (c *demand) register() {
-	if c.more = 0; slices.ContainsFunc(c.uses[:], func(b *budget) bool { return b != nil && b.left < 1 }) {
+func (c *bandwidthDemand) register() {
+	if c.increment = 0; slices.ContainsFunc(c.budgets[:], func(b *bandwidthBudget) bool { return b != nil && b.remaining < 1 }) {
 		return
 	}
-	c.more = math.Inf(1)
-	for _, b := range c.uses {
+	c.increment = math.Inf(1)
+	for _, b := range c.budgets {
 		if b != nil {
 			b.users++
 		}
 	}
 }
 
-// findShare limits what a registered demand gets in this round to an even share of its scarcest resource.
-func (c *demand) findShare() {
-	for _, b := range c.uses {
-		if b != nil && c.more > 0 {
-			c.more = min(c.more, b.left/float64(b.users))
+// limitToFairShare limits a registered demand's increment in this round to an equal share of its
+// scarcest resource.
+func (c *bandwidthDemand) limitToFairShare() {
+	for _, b := range c.budgets {
+		if b != nil && c.increment > 0 {
+			c.increment = min(c.increment, b.remaining/float64(b.users))
 		}
 	}
 }
 
-// take subtracts the demand's share from its resources.
-func (c *demand) take() {
-	c.gets += c.more
-	for _, b := range c.uses {
+// consumeShare grants the demand its increment and subtracts the increment from its budgets.
+func (c *bandwidthDemand) consumeShare() {
+	c.fetchRate += c.increment
+	for _, b := range c.budgets {
 		if b != nil {
-			b.left, b.users = b.left-c.more, 0
+			b.remaining, b.users = b.remaining-c.increment, 0
 		}
 	}
 }
 
-// spend lets the brokers carry the catch-up traffic of a step beside their regular load.
-func (h *haulage) spend(step span) {
+// chargeBrokers adds the catch-up traffic of one step to the regular load of the brokers and
+// updates their burst credits and dirty pages.
+func (h *catchUpSimulator) chargeBrokers(step span) {
 	seconds := step.to.Sub(step.from).Seconds()
-	read, unused := make([]float64, len(h.carrier)), make([]float64, len(h.carrier))
+	read, unused := make([]float64, len(h.bandwidth)), make([]float64, len(h.bandwidth))
 	for i := range h.demands {
 		c := &h.demands[i]
-		from, to := &h.carrier[c.source], &h.carrier[c.broker]
-		if c.cold {
-			read[c.source] += c.gets
+		from, to := &h.bandwidth[c.source], &h.bandwidth[c.broker]
+		if c.readsFromDisk {
+			read[c.source] += c.fetchRate
 		}
-		beyond := min(c.gets, h.load.inflow[c.partition]+c.lacks/seconds) // it may catch up before the step ends
-		unused[c.broker] += c.gets - beyond
-		if slices.Contains(h.placed[c.partition], c.broker) { // watches count the new records of assigned replicas
+		beyond := min(c.fetchRate, h.load.inflow[c.partition]+c.missingBytes/seconds) // the replica may catch up before the step ends
+		unused[c.broker] += c.fetchRate - beyond
+		if slices.Contains(h.replicas[c.partition], c.broker) { // the regular load already includes new records of assigned replicas
 			beyond -= h.load.inflow[c.partition]
 		}
-		from.moved.out += beyond * seconds
-		to.moved.add(&traffic{in: beyond * seconds, written: beyond * seconds})
+		from.extraBytes.out += beyond * seconds
+		to.extraBytes.add(&traffic{in: beyond * seconds, written: beyond * seconds})
 	}
 	for _, b := range h.brokers {
-		c := &h.carrier[b]
+		c := &h.bandwidth[b]
 		all := traffic{in: c.inbound.rate, out: c.outbound.rate, written: c.inbound.rate, read: read[b]}
-		if c.inbound.rate > 0 { // the page cache takes what the disk cannot
+		if c.inbound.rate > 0 { // the page cache buffers what the disk cannot write
 			all.in, all.written = all.in-unused[b], all.written-unused[b]
-			buffered := max(0, all.in-max(0, c.disk))
-			c.dirty, c.moved.written, all.written = c.dirty+buffered*seconds, c.moved.written-buffered*seconds, all.written-buffered
+			buffered := max(0, all.in-max(0, c.spareDiskRate))
+			c.dirtyBytes, c.extraBytes.written, all.written = c.dirtyBytes+buffered*seconds, c.extraBytes.written-buffered*seconds, all.written-buffered
 		} else {
-			c.dirty = 0
+			c.dirtyBytes = 0
 		}
-		all.add(&c.usual)
-		c.spend(&all, h.cluster.nodes[b-1].Hardware, seconds)
-		c.moved.read += read[b] * seconds
+		all.add(&c.regular)
+		c.spend(&all, h.cluster.brokers[b-1].Hardware, seconds)
+		c.extraBytes.read += read[b] * seconds
 	}
-	if h.busy.to == 0 {
-		h.busy.from = step.from
+	if h.unflushedSpan.to == 0 {
+		h.unflushedSpan.from = step.from
 	}
-	h.busy.to = step.to
+	h.unflushedSpan.to = step.to
 }
 
-// countFetch adds a replica to the counts of its leader and its broker, and marks its fetcher as busy.
-func (h *haulage) countFetch(c *demand, counts ...*fetchCount) {
+// countFetch adds a replica to the fetch statistics of its leader and its follower, and marks its
+// fetcher as busy.
+func (h *catchUpSimulator) countFetch(c *bandwidthDemand, counts ...*fetchStats) {
 	for _, n := range counts {
-		n.rate, n.replicas, n.throttled = n.rate+c.gets, n.replicas+1, n.throttled || c.isThrottled()
-		if c.line.busy != h.step {
+		n.rate, n.replicas, n.throttled = n.rate+c.fetchRate, n.replicas+1, n.throttled || c.isThrottled()
+		if c.pool.lastBusyStep != h.step {
 			n.peers++
 		}
-		if c.fetcher.busy != h.step {
+		if c.fetcher.lastBusyStep != h.step {
 			n.fetchers++
 		}
 	}
-	c.line.busy, c.fetcher.busy = h.step, h.step
+	c.pool.lastBusyStep, c.fetcher.lastBusyStep = h.step, h.step
 }
 
-// reportTraffic turns what the brokers have carried since the last report into a surge.
-func (h *haulage) reportTraffic() {
-	s := surge{span: h.busy, fills: true}
+// flushTraffic records the catch-up traffic since the previous flush as an extraLoad.
+func (h *catchUpSimulator) flushTraffic() {
+	s := extraLoad{span: h.unflushedSpan, usesSpareCapacity: true}
 	for _, b := range h.brokers {
-		if c := &h.carrier[b]; c.moved != (traffic{}) {
-			s.brokers, s.by = append(s.brokers, b), append(s.by, *c.moved.times(1 / s.to.Sub(s.from).Seconds()))
-			c.moved = traffic{}
+		if c := &h.bandwidth[b]; c.extraBytes != (traffic{}) {
+			s.brokers, s.byBroker = append(s.brokers, b), append(s.byBroker, *c.extraBytes.scaled(1 / s.to.Sub(s.from).Seconds()))
+			c.extraBytes = traffic{}
 		}
 	}
-	if h.busy = (span{}); len(s.brokers) > 0 {
-		s.overWholeSeconds()
-		h.surges = append(h.surges, s)
+	if h.unflushedSpan = (span{}); len(s.brokers) > 0 {
+		s.spreadOverWholeSeconds()
+		h.extraLoads = append(h.extraLoads, s)
 	}
 }

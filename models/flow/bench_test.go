@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// BenchmarkDay is a run of the day of the Netflix talk, once its prices are bought: with ten times the
-// load or the partitions, for a week, with an autoscaler that looks every 15 s and leaves all as it
-// is, and with some 200 rebalances.
-func BenchmarkDay(b *testing.B) {
+// BenchmarkFullDayRun measures one run of the 24-hour scenario from the Netflix talk, with all
+// incidents already sampled. Its variants have ten times the load or partitions, a duration of one
+// week, an autoscaler that evaluates every 15 s without scaling, or about 200 rebalances.
+func BenchmarkFullDayRun(b *testing.B) {
 	scaler := scenario.Override{Path: "consumers.readers.autoscaler", Value: "{kind: keda, lag_threshold: 10000000, min: 500, max: 501}"}
 	for _, c := range []struct {
 		name                 string
-		times                float64
+		loadFactor           float64
 		partitions, restarts int
 		changes              []scenario.Override
 	}{
@@ -31,13 +31,13 @@ func BenchmarkDay(b *testing.B) {
 		{"rebalances=200,autoscaler", 1, 1000, 67, []scenario.Override{scaler}},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			spec, problems := scenarios.Parse("day.yaml", []byte(large.Day(c.times, c.partitions, c.restarts)), c.changes)
+			spec, problems := scenarios.Parse("day.yaml", []byte(large.NetflixDay(c.loadFactor, c.partitions, c.restarts)), c.changes)
 			if len(problems) > 0 {
 				b.Fatal(problems)
 			}
 			spec.Faults = spec.Faults[3:]
-			r := New(spec).NewRunner(impact.NewMarket(spec, impact.Options{Incidents: 12, Workers: 2}))
-			for number := range 2 { // which buys the prices
+			r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SampleCount: 12, Workers: 2}))
+			for number := range 2 { // fills the sampler's cache
 				if _, err := r.Run(context.Background(), number); err != nil {
 					b.Fatal(err)
 				}

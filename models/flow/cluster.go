@@ -9,82 +9,84 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A cluster is where the partitions of a day stand, in one replication. Brokers are numbered
-// through all clusters of a scenario: those of the second follow those of the first.
+// A cluster holds the replica placement of one replication. Brokers are numbered consecutively
+// across all clusters of the scenario, so the second cluster's brokers follow the first one's.
 type cluster struct {
-	before  []int              // by cluster of the scenario: how many brokers those before it have
-	nodes   []*scenario.Broker // by broker, from 0
-	first   []int              // number of each topic's first partition
-	placed  [][]kafka.BrokerID // by partition, preferred leader first
-	hosts   [][]int32          // by broker, from 0: its partitions, ascending
-	reigns  reigns             // of those that others lead for a while
-	shifts  []shift            // in the order in which they are through
-	shifted int                // how many of them placed and hosts have
+	brokerOffset         []int              // by scenario cluster: number of brokers in earlier clusters
+	brokers              []*scenario.Broker // indexed by broker ID - 1
+	firstPartition       []int              // global index of each topic's first partition
+	replicas             [][]kafka.BrokerID // by partition, preferred leader first
+	hostedPartitions     [][]int32          // indexed by broker ID - 1; sorted
+	interimLeaders       leaderHistory      // periods with a non-preferred leader
+	reassignments        []reassignment     // sorted by completion time
+	appliedReassignments int                // number of reassignments reflected in replicas and hostedPartitions
 }
 
-// place puts the partitions where the truth model would: from the same draws.
-func place(spec *scenario.Spec, seed uint64) cluster {
+// placeReplicas assigns replicas to brokers exactly as the batch model does, using the same random
+// streams.
+func placeReplicas(spec *scenario.Spec, seed uint64) cluster {
 	var c cluster
 	racks := make([][]string, len(spec.Clusters))
 	for i := range spec.Clusters {
-		c.before = append(c.before, len(c.nodes))
+		c.brokerOffset = append(c.brokerOffset, len(c.brokers))
 		for b := range spec.Clusters[i].Brokers {
 			broker := &spec.Clusters[i].Brokers[b]
-			c.nodes = append(c.nodes, broker)
+			c.brokers = append(c.brokers, broker)
 			racks[i] = append(racks[i], broker.Rack)
 		}
-		racks[i] = racks[i][:len(spec.Clusters[i].Founders())]
+		racks[i] = racks[i][:len(spec.Clusters[i].InitialBrokers())]
 	}
 	for t := range spec.Topics {
 		topic := &spec.Topics[t]
-		c.first = append(c.first, len(c.placed))
-		before := kafka.BrokerID(c.before[topic.Cluster])
+		c.firstPartition = append(c.firstPartition, len(c.replicas))
+		offset := kafka.BrokerID(c.brokerOffset[topic.Cluster])
 		if topic.Assignment != nil {
-			c.placed = append(c.placed, assigned(topic.Assignment, before)...)
+			c.replicas = append(c.replicas, explicitAssignment(topic.Assignment, offset)...)
 			continue
 		}
-		draws := rng.New(seed, "topic/"+topic.Name, "placement")
-		for _, replicas := range controller.PlaceReplicas(racks[topic.Cluster], topic.Partitions, topic.ReplicationFactor, draws.IntN) {
+		random := rng.New(seed, "topic/"+topic.Name, "placement")
+		for _, replicas := range controller.PlaceReplicas(racks[topic.Cluster], topic.Partitions, topic.ReplicationFactor, random.IntN) {
 			for i := range replicas {
-				replicas[i] += before
+				replicas[i] += offset
 			}
-			c.placed = append(c.placed, replicas)
+			c.replicas = append(c.replicas, replicas)
 		}
 	}
-	c.host()
+	c.indexHostedPartitions()
 	return c
 }
 
-// assigned is a placement that the scenario gives, behind the brokers of other clusters.
-func assigned(assignment [][]int, before kafka.BrokerID) [][]kafka.BrokerID {
+// explicitAssignment converts a replica assignment from the scenario to global broker IDs by adding
+// offset.
+func explicitAssignment(assignment [][]int, offset kafka.BrokerID) [][]kafka.BrokerID {
 	placed := make([][]kafka.BrokerID, len(assignment))
 	for p, replicas := range assignment {
 		for _, b := range replicas {
-			placed[p] = append(placed[p], before+kafka.BrokerID(b))
+			placed[p] = append(placed[p], offset+kafka.BrokerID(b))
 		}
 	}
 	return placed
 }
 
-// topicOf is the topic of a partition, and its number there.
+// topicOf returns the topic of global partition p and the partition's number within that topic.
 func (c *cluster) topicOf(p int32) (topic, number int) {
-	topic = sort.SearchInts(c.first, int(p)+1) - 1
-	return topic, int(p) - c.first[topic]
+	topic = sort.SearchInts(c.firstPartition, int(p)+1) - 1
+	return topic, int(p) - c.firstPartition[topic]
 }
 
-// clusterOf is which of the scenario's clusters a broker is in.
+// clusterOf returns the index of the scenario cluster that contains a broker.
 func (c *cluster) clusterOf(broker kafka.BrokerID) int {
-	return sort.SearchInts(c.before, int(broker)) - 1
+	return sort.SearchInts(c.brokerOffset, int(broker)) - 1
 }
 
-// brokersOf are the brokers of one of the scenario's clusters.
-func (c *cluster) brokersOf(which int) []kafka.BrokerID {
-	end := len(c.nodes)
-	if which+1 < len(c.before) {
-		end = c.before[which+1]
+// brokersOf returns the brokers of one of the scenario's clusters.
+func (c *cluster) brokersOf(clusterIndex int) []kafka.BrokerID {
+	end := len(c.brokers)
+	if clusterIndex+1 < len(c.brokerOffset) {
+		end = c.brokerOffset[clusterIndex+1]
 	}
-	brokers := make([]kafka.BrokerID, 0, end-c.before[which])
-	for b := c.before[which]; b < end; b++ {
+	brokers := make([]kafka.BrokerID, 0, end-c.brokerOffset[clusterIndex])
+	for b := c.brokerOffset[clusterIndex]; b < end; b++ {
 		brokers = append(brokers, kafka.BrokerID(b+1))
 	}
 	return brokers

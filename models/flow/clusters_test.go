@@ -12,31 +12,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// stock has what the days of these tests have simulated, for those that are alike in it.
-var stock impact.Stock //nolint:gochecknoglobals // tests have nothing else in common
+// sampleCache lets tests with similar scenarios reuse sampled incidents.
+var sampleCache impact.Cache //nolint:gochecknoglobals // tests have nothing else in common
 
-// runDay runs the first replication of a day that a test has written.
-func runDay(t *testing.T, text string, set ...scenario.Override) result.Replication {
+// runScenario parses a scenario and runs its first replication in the flow model.
+func runScenario(t *testing.T, text string, set ...scenario.Override) result.Replication {
 	t.Helper()
 	spec, problems := scenarios.Parse("day.yaml", []byte(text), set)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if lacking := spec.UnsupportedBy(scenario.FlowPlane); len(lacking) > 0 {
-		t.Fatal(lacking)
+	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
+		t.Fatal(unsupported)
 	}
-	if what, _ := Lacks(spec); what != "" {
+	if what, _ := FindUnsupported(spec); what != "" {
 		t.Fatal(what)
 	}
-	out, err := New(spec).NewRunner(impact.NewMarket(spec, impact.Options{Incidents: 12, Workers: 2, Stock: &stock})).Run(context.Background(), 0)
+	out, err := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SampleCount: 12, Workers: 2, Cache: &sampleCache})).Run(context.Background(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return out
 }
 
-// valueOf is the value of a metric, or the mean of a distribution.
-func valueOf(t *testing.T, r result.Replication, name string) float64 {
+// metricValue returns the value of a metric, or its mean if the metric is a distribution.
+func metricValue(t *testing.T, r result.Replication, name string) float64 {
 	t.Helper()
 	for i := range r.Observations {
 		if o := &r.Observations[i]; o.Name == name {
@@ -50,14 +50,14 @@ func valueOf(t *testing.T, r result.Replication, name string) float64 {
 	return 0
 }
 
-func about(t *testing.T, what string, got, want, share float64) {
+func assertWithin(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
-	if math.Abs(got-want) > share*math.Abs(want) {
-		t.Errorf("%s is %g, want %g within %g %%", what, got, want, 100*share)
+	if math.Abs(got-want) > tolerance*math.Abs(want) {
+		t.Errorf("%s is %g, want %g within %g %%", what, got, want, 100*tolerance)
 	}
 }
 
-const twoRegions = `scenario: regions
+const twoRegionsScenario = `scenario: regions
 duration: 1 h
 warmup: 1 min
 clusters:
@@ -76,27 +76,30 @@ faults:
   - {at: 30 min, kind: broker_crash, cluster: west, target: broker 2, duration: 1 min}
 `
 
-// TestABrokerDiesInItsOwnCluster: the other one has a broker 2 too, and does not notice.
-func TestABrokerDiesInItsOwnCluster(t *testing.T) {
-	effort.Slow(t)
+// TestBrokerCrashAffectsOnlyItsOwnCluster checks that the crash of broker 2 in one cluster does not
+// affect broker 2 of the other cluster.
+func TestBrokerCrashAffectsOnlyItsOwnCluster(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	day := runDay(t, twoRegions)
-	if east := valueOf(t, day, "leaderless.time{cluster=east,topic=events}"); east != 0 {
+	run := runScenario(t, twoRegionsScenario)
+	if east := metricValue(t, run, "leaderless.time{cluster=east,topic=events}"); east != 0 {
 		t.Errorf("partitions in the east had no leader for %g s", east)
 	}
-	// A silent broker is taken for dead after 9 s, from its last heartbeat (kafka.md A.8): a
-	// sixth of 12 partitions has no leader that long, and 9 s is half a heartbeat more or less.
-	about(t, "time without a leader in the west", valueOf(t, day, "leaderless.time{cluster=west,topic=events}"), 2*9, 0.2)
-	// Each of three brokers gets all that is written in the east, each of six half of what is in the west.
+	// An unresponsive broker is fenced 9 s after its last heartbeat (kafka.md A.8), give or take
+	// half a heartbeat interval. A sixth of the 12 partitions is leaderless for that long.
+	assertWithin(t, "time without a leader in the west", metricValue(t, run, "leaderless.time{cluster=west,topic=events}"), 2*9, 0.2)
+	// Each of the three eastern brokers receives all eastern writes, and each of the six western
+	// brokers receives half of the western writes.
 	for name, want := range map[string]float64{"{cluster=east,broker=1}": 1.2e6, "{cluster=west,broker=1}": 1.2e6} {
-		about(t, "network.in"+name, valueOf(t, day, "network.in"+name), want, 0.05)
+		assertWithin(t, "network.in"+name, metricValue(t, run, "network.in"+name), want, 0.05)
 	}
-	// Out goes (consumers + RF - 1) × in, shared evenly where each broker leads as many.
-	about(t, "network.out", valueOf(t, day, "network.out"), 3*(1.2e6+2.4e6)/9, 0.02)
+	// Outbound traffic is (consumers + RF - 1) × the produce rate, spread evenly because all
+	// brokers lead equally many partitions.
+	assertWithin(t, "network.out", metricValue(t, run, "network.out"), 3*(1.2e6+2.4e6)/9, 0.02)
 }
 
-// maxOf is the highest value of a distribution.
-func maxOf(t *testing.T, r result.Replication, name string) float64 {
+// metricMax returns the maximum of a distribution metric.
+func metricMax(t *testing.T, r result.Replication, name string) float64 {
 	t.Helper()
 	for i := range r.Observations {
 		if o := &r.Observations[i]; o.Name == name {

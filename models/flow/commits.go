@@ -8,131 +8,135 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// commits sum up what a group at rest has not committed, over all members at once: each is
-// behind by what came since its last commit, which are an interval apart.
-type commits struct {
-	order []int32      // members by the phase of their commits
-	sums  []commitSums // by stream
-	stale bool         // members have got partitions or given them up since
-	since sim.Time     // into an interval, at the last look
-	later int          // then: the first in order who commits later in an interval
+// A commitTracker computes the uncommitted records of a group that keeps up, for all members at
+// once. Each member commits at a fixed interval and has not committed the records that arrived
+// since its last commit.
+type commitTracker struct {
+	order      []int32      // member indexes, sorted by commit phase
+	sums       []commitSums // indexed by stream
+	stale      bool         // the assignment has changed since the last rebuild
+	lastPhase  sim.Time     // offset into the commit interval at the last query
+	firstLater int          // first index in order whose phase is after lastPhase
 }
 
-// commitSums are of the parts of a stream that members get, in their order.
+// commitSums holds sums over the members' shares of one stream, in the order of their commit
+// phases.
 type commitSums struct {
-	from   []float64 // the parts of a member and all behind it
-	phases float64   // seconds into an interval at which each commits, times its part
+	suffixShares   []float64 // share of each member plus all later members
+	weightedPhases float64   // sum of each member's share times its commit phase in seconds
 }
 
-// sum does so anew.
-func (c *commits) sum(g *readers) {
+// rebuild recomputes the sums from the current assignment.
+func (c *commitTracker) rebuild(g *consumerGroup) {
 	if c.order == nil {
 		for i := range g.members {
 			c.order = append(c.order, int32(i))
 		}
 		slices.SortFunc(c.order, func(a, b int32) int {
-			return cmp.Or(int(g.members[a].phase-g.members[b].phase), int(a-b))
+			return cmp.Or(int(g.members[a].commitPhase-g.members[b].commitPhase), int(a-b))
 		})
-		c.sums, c.since = make([]commitSums, len(g.streams)), sim.Never
+		c.sums, c.lastPhase = make([]commitSums, len(g.streams)), sim.Never
 	}
 	for k := range c.sums {
 		s := &c.sums[k]
-		s.from, s.phases = slices.Grow(s.from[:0], len(c.order)+1)[:len(c.order)+1], 0
-		s.from[len(c.order)] = 0
+		s.suffixShares, s.weightedPhases = slices.Grow(s.suffixShares[:0], len(c.order)+1)[:len(c.order)+1], 0
+		s.suffixShares[len(c.order)] = 0
 		for at := len(c.order) - 1; at >= 0; at-- {
 			m := &g.members[c.order[at]]
-			s.from[at] = s.from[at+1] + m.weights[k]
-			s.phases += m.weights[k] * m.phase.Sub(0).Seconds()
+			s.suffixShares[at] = s.suffixShares[at+1] + m.weights[k]
+			s.weightedPhases += m.weights[k] * m.commitPhase.Sub(0).Seconds()
 		}
 	}
 	c.stale = false
 }
 
-// behind is how many records of a stream members have not committed at a time who keep up.
-func (c *commits) behind(g *readers, stream int, at sim.Time) float64 {
+// uncommitted returns how many records of a stream are uncommitted at the given time, assuming that
+// all members keep up.
+func (c *commitTracker) uncommitted(g *consumerGroup, stream int, at sim.Time) float64 {
 	if c.order == nil || c.stale {
-		c.sum(g)
+		c.rebuild(g)
 	}
 	interval := g.commitInterval()
 	since := at % sim.Time(interval)
-	if since != c.since { // else it looks in step with the commits
-		c.since = since
-		c.later, _ = slices.BinarySearchFunc(c.order, since+1, func(i int32, at sim.Time) int { return int(g.members[i].phase - at) })
+	if since != c.lastPhase { // queries at the same phase reuse the previous search
+		c.lastPhase = since
+		c.firstLater, _ = slices.BinarySearchFunc(c.order, since+1, func(i int32, at sim.Time) int { return int(g.members[i].commitPhase - at) })
 	}
 	s := &c.sums[stream]
-	// Who commits later in the interval has last done so in the one before.
-	return (s.from[0]*since.Sub(0).Seconds() - s.phases + s.from[c.later]*interval.Seconds()) * g.streams[stream].rate(at)
+	// A member whose phase is later in the interval last committed in the previous interval.
+	return (s.suffixShares[0]*since.Sub(0).Seconds() - s.weightedPhases + s.suffixShares[c.firstLater]*interval.Seconds()) * g.streams[stream].rate(at)
 }
 
-// seeCommits is seeOffsets for a group at rest, whose partitions it adds up.
-func (g *readers) seeCommits() {
+// observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
+// partitions. It is a faster form of observeOffsets.
+func (g *consumerGroup) observeTotalOffsets() {
 	end, behind := 0.0, 0.0
 	for k := range g.streams {
-		behind += g.commits.behind(g, k, g.now)
-		end += g.scaling.brought[k]
+		behind += g.commits.uncommitted(g, k, g.now)
+		end += g.autoscaler.arrivedRecords[k]
 	}
-	g.scaling.sum[0] = autoscale.Offsets{End: int64(end), Committed: int64(max(0, end-behind)), Others: len(g.parts) - 1}
-	g.scaling.view.Partitions = g.scaling.sum[:]
+	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{End: int64(end), Committed: int64(max(0, end-behind)), MergedPartitions: len(g.partitions) - 1}
+	g.autoscaler.view.Partitions = g.autoscaler.totalOffsets[:]
 }
 
-// backlog is how many records of a partition the group has not committed, if its owner does not keep
-// up or nobody reads it; false: else.
-func (g *readers) backlog(p int32, now sim.Time) (records float64, waits bool) {
-	x := &g.parts[p]
-	if x.since != sim.Never {
-		return g.unread(p, now), true
+// partitionBacklog returns the number of uncommitted records of a partition that is blocked or
+// whose owner lags. If the owner keeps up, hasBacklog is false.
+func (g *consumerGroup) partitionBacklog(p int32, now sim.Time) (records float64, hasBacklog bool) {
+	x := &g.partitions[p]
+	if x.blockedSince != sim.Never {
+		return g.blockedBacklog(p, now), true
 	}
 	m := &g.members[x.owner]
-	if !m.busy {
+	if !m.isLagging {
 		return 0, false
 	}
-	return (m.unread() + m.done) * g.shareOf(p, m), true
+	return (m.unprocessedRecords() + m.uncommitted) * g.partitionShare(p, m), true
 }
 
-// uncommittedAt appends how many records that somebody can see the group has not committed at a time,
-// when so many wait: of each partition, or of each topic.
-func (g *readers) uncommittedAt(lags []float64, at sim.Time, waits float64) []float64 {
-	if g.seen.each {
-		return g.uncommittedByPartition(lags, at)
+// appendCommittedLag appends the number of visible, uncommitted records at the given time, for each
+// partition or for each topic. backlog is the group's total number of unprocessed records.
+func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog float64) []float64 {
+	if g.metrics.lagByPartition {
+		return g.appendCommittedLagByPartition(lags, at)
 	}
 	lags = append(lags, make([]float64, len(g.spec.Topics))...)
 	lag := lags[len(lags)-len(g.spec.Topics):]
 	for k := range g.streams {
-		lag[g.streams[k].topic] += g.commits.behind(g, k, at)
+		lag[g.streams[k].topic] += g.commits.uncommitted(g, k, at)
 	}
 	if len(lag) == 1 {
-		lag[0] += waits
+		lag[0] += backlog
 		return lags
 	}
-	for _, i := range g.busy {
+	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		for topic := range lag {
-			lag[topic] += m.unread() * g.partOf(&layer{from: g.now, to: at, partition: every}, m, topic)
+			lag[topic] += m.unprocessedRecords() * g.topicFraction(&recordRange{from: g.now, to: at, partition: allPartitions}, m, topic)
 		}
 	}
-	for _, p := range g.shut {
-		x := &g.parts[p]
-		if lag[x.topic] += g.unread(p, at); x.hidden > at {
-			lag[x.topic] -= g.waits(p, at)
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
+		if lag[x.topic] += g.blockedBacklog(p, at); x.hiddenUntil > at {
+			lag[x.topic] -= g.arrivedWhileBlocked(p, at)
 		}
 	}
 	return lags
 }
 
-func (g *readers) uncommittedByPartition(lags []float64, at sim.Time) []float64 {
+func (g *consumerGroup) appendCommittedLagByPartition(lags []float64, at sim.Time) []float64 {
 	rates := make([]float64, len(g.streams))
 	for k := range rates {
 		rates[k] = g.streams[k].rate(at)
 	}
-	for p := range g.parts {
-		x := &g.parts[p]
-		behind, waits := g.backlog(int32(p), at)
-		if x.hidden > at {
-			behind -= g.waits(int32(p), at)
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		behind, hasBacklog := g.partitionBacklog(int32(p), at)
+		if x.hiddenUntil > at {
+			behind -= g.arrivedWhileBlocked(int32(p), at)
 		}
-		for k := 0; !waits && k < len(rates); k++ {
+		for k := 0; !hasBacklog && k < len(rates); k++ {
 			if s := &g.streams[k]; s.topic == x.topic {
-				behind += s.share(x.number) * rates[k] * at.Sub(g.members[x.owner].lastCommit(g, at)).Seconds()
+				behind += s.partitionShare(x.number) * rates[k] * at.Sub(g.members[x.owner].lastCommit(g, at)).Seconds()
 			}
 		}
 		lags = append(lags, behind)

@@ -7,45 +7,45 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// progress counts the distinct records that a group has processed, for the records.delivered series.
-// All counts are cumulative and by topic of the group. As in the batch model, they leave out the copies
-// that another group forwards.
-type progress struct {
-	points  []float64 // at each point of the series, one count for each topic
-	last    []float64 // at the latest point
-	lastAt  sim.Time
-	mostUp  int // the most consumers that have run since the latest point
-	expired []expiredSpan
+// deliveryProgress counts the distinct records that a group has processed, for the
+// records.delivered series. All counts are cumulative and per topic of the group. As in the batch
+// model, they exclude records forwarded by another group.
+type deliveryProgress struct {
+	points     []float64 // at each point of the series, one count for each topic
+	last       []float64 // counts at the latest point, by topic
+	lastAt     sim.Time
+	maxRunning int // maximum number of running consumers since the latest point
+	expired    []expiredSpan
 }
 
-// An expiredSpan is a time in which part of each stream never reaches the log, because its producer
-// gives up on the records.
+// An expiredSpan is a period in which a share of each stream never reaches the log because the
+// records expire in the producer.
 type expiredSpan struct {
 	span
-	shares []float64 // by stream
+	shares []float64 // expired share, by stream
 }
 
-// noteExpired records that a partition does not get the records offered in a span.
-func (g *readers) noteExpired(x *readPart, during span) {
-	p := &g.seen.progress
+// recordExpired records that the records offered to a partition during a span never reach it.
+func (g *consumerGroup) recordExpired(x *groupPartition, during span) {
+	p := &g.metrics.progress
 	i := slices.IndexFunc(p.expired, func(e expiredSpan) bool { return e.span == during })
 	if i < 0 {
 		i, p.expired = len(p.expired), append(p.expired, expiredSpan{during, make([]float64, len(g.streams))})
 	}
 	for k := range g.streams {
 		if s := &g.streams[k]; s.topic == x.topic {
-			p.expired[i].shares[k] += s.share(x.number)
+			p.expired[i].shares[k] += s.partitionShare(x.number)
 		}
 	}
 }
 
-// mark appends the counts at a point of the series. The group's state is that of the time now, which is
-// at or after the point, so the counts are interpolated.
-func (p *progress) mark(g *readers, point, now sim.Time) {
-	if len(g.busy) == 0 && len(g.shut) == 0 { // nothing is waiting, so the state holds at the point too
+// appendPoint appends the counts for one point of the series. The group's state is as of now, which
+// is at or after the point, so the counts are interpolated.
+func (p *deliveryProgress) appendPoint(g *consumerGroup, point, now sim.Time) {
+	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 { // without a backlog, the counts are exact at the point itself
 		now = point
 	}
-	counts := g.processed(now)
+	counts := g.processedByTopic(now)
 	if p.last == nil {
 		p.last = make([]float64, len(counts))
 	}
@@ -58,26 +58,26 @@ func (p *progress) mark(g *readers, point, now sim.Time) {
 		counts[t] = part * max(0, counts[t]-p.last[t])
 		total += counts[t]
 	}
-	// A member that loses its partitions settles its current poll at once. Those records are spread over
-	// the time that the consumers need for them.
-	scale, work := 1.0, total*(g.pace.work/g.pace.threads+g.pace.client)
-	if available := float64(min(p.mostUp, len(g.parts))) * point.Sub(p.lastAt).Seconds(); work > available {
+	// A member that loses its partitions completes its current poll at once. Spread those records
+	// over the time that the consumers would need to process them.
+	scale, work := 1.0, total*(g.cost.workSeconds/g.cost.threads+g.cost.clientSeconds)
+	if available := float64(min(p.maxRunning, len(g.partitions))) * point.Sub(p.lastAt).Seconds(); work > available {
 		scale = available / work
 	}
 	for t, n := range counts {
 		p.last[t] += scale * n
 	}
-	p.points, p.lastAt, p.mostUp = append(p.points, p.last...), point, g.seen.up
+	p.points, p.lastAt, p.maxRunning = append(p.points, p.last...), point, g.metrics.running
 }
 
-// processed counts the records of each topic that the group has processed by now: all that have arrived,
-// except for those that are waiting, were skipped or were deleted.
-func (g *readers) processed(now sim.Time) []float64 {
+// processedByTopic counts the records of each topic that the group has processed by now: all that
+// have arrived, except those that are waiting, were skipped or were deleted.
+func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 	done := make([]float64, len(g.streams))
 	for k := range g.streams {
 		s := &g.streams[k]
-		done[k] = s.records(0, now) - g.ends[k].skipped - g.ends[k].deleted
-		for _, e := range g.seen.progress.expired {
+		done[k] = s.records(0, now) - g.unprocessed[k].skipped - g.unprocessed[k].deleted
+		for _, e := range g.metrics.progress.expired {
 			if e.from < now && e.shares[k] > 0 {
 				done[k] -= e.shares[k] * s.records(e.from, min(e.to, now))
 			}
@@ -86,7 +86,7 @@ func (g *readers) processed(now sim.Time) []float64 {
 	g.subtractBacklog(done, now)
 	counts := make([]float64, len(g.spec.Topics))
 	for k, n := range done {
-		if s := &g.streams[k]; s.router == nobody {
+		if s := &g.streams[k]; s.forwarder == noIndex {
 			counts[s.topic] += n
 		}
 	}
@@ -94,14 +94,14 @@ func (g *readers) processed(now sim.Time) []float64 {
 }
 
 // subtractBacklog subtracts the records that have never been processed from each stream's count. A
-// backlog is divided among the streams by what they have brought while it built up.
-func (g *readers) subtractBacklog(done []float64, now sim.Time) {
-	if len(g.busy) == 0 && len(g.shut) == 0 {
+// backlog is divided among the streams in proportion to their arrivals while it built up.
+func (g *consumerGroup) subtractBacklog(done []float64, now sim.Time) {
+	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 {
 		return
 	}
 	recent, weights := make([]float64, len(done)), make([]float64, len(done))
 	for k := range g.streams {
-		recent[k] = g.streams[k].records(max(0, g.now.Add(-g.age())), now) + smallest
+		recent[k] = g.streams[k].records(max(0, g.now.Add(-g.lagAge())), now) + epsilon
 	}
 	subtract := func(backlog float64, share func(k int) float64) {
 		sum := 0.0
@@ -113,50 +113,50 @@ func (g *readers) subtractBacklog(done []float64, now sim.Time) {
 			done[k] -= backlog * weights[k] / sum
 		}
 	}
-	for _, i := range g.busy {
+	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		backlog := unprocessed(m.queue.layers[m.queue.head:]) + unprocessed(m.buffer.layers[m.buffer.head:]) +
-			unprocessed(m.hand)*(1-m.pollProgress(now, g.crew.Members[i].Frozen))
-		subtract(backlog, func(k int) float64 { return m.weights[k] + smallest })
+		backlog := countUnprocessed(m.queue.ranges[m.queue.head:]) + countUnprocessed(m.buffer.ranges[m.buffer.head:]) +
+			countUnprocessed(m.pollRanges)*(1-m.pollProgress(now, g.membership.Members[i].Paused))
+		subtract(backlog, func(k int) float64 { return m.weights[k] + epsilon })
 	}
-	for _, p := range g.shut {
-		x := &g.parts[p]
-		subtract(unprocessed(x.left)+g.waits(p, now), func(k int) float64 {
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
+		subtract(countUnprocessed(x.backlog)+g.arrivedWhileBlocked(p, now), func(k int) float64 {
 			if g.streams[k].topic != x.topic {
 				return 0
 			}
-			return g.streams[k].share(x.number)
+			return g.streams[k].partitionShare(x.number)
 		})
 	}
 }
 
-// unprocessed counts the records in layers that have not been processed before.
-func unprocessed(layers []layer) (n float64) {
-	for i := range layers {
-		if !layers[i].again {
-			n += layers[i].amount
+// countUnprocessed counts the records in the ranges, excluding redeliveries.
+func countUnprocessed(ranges []recordRange) (n float64) {
+	for i := range ranges {
+		if !ranges[i].redelivered {
+			n += ranges[i].count
 		}
 	}
 	return n
 }
 
-// pollProgress is the fraction of the current poll that a member has processed.
-func (m *reader) pollProgress(now sim.Time, frozen bool) float64 {
-	if frozen {
-		now = m.asleep.since
+// pollProgress returns the fraction of the current poll that the member has processed.
+func (m *consumer) pollProgress(now sim.Time, paused bool) float64 {
+	if paused {
+		now = m.pause.since
 	}
-	if m.until <= m.begun {
+	if m.pollEnd <= m.pollStart {
 		return 1
 	}
-	return min(1, max(0, now.Sub(m.begun).Seconds()/m.until.Sub(m.begun).Seconds()))
+	return min(1, max(0, now.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds()))
 }
 
-// deliveredLine fills in the rate at which records are processed by the slowest of the groups that read
-// them. Records of a topic without a group are not counted.
-func (d *day) deliveredLine(values []float64) {
-	slowest := make([][]float64, len(d.spec.Topics)) // cumulative, by topic and point
+// fillDeliveredSeries fills in the rate at which records are processed by the slowest group that
+// consumes them. Records of a topic without a group are not counted.
+func (d *simulation) fillDeliveredSeries(values []float64) {
+	slowest := make([][]float64, len(d.spec.Topics)) // cumulative counts, by topic and point
 	for _, g := range d.groups {
-		points, topics := g.seen.progress.points, len(g.spec.Topics)
+		points, topics := g.metrics.progress.points, len(g.spec.Topics)
 		for i, t := range g.spec.Topics {
 			if slowest[t] == nil {
 				slowest[t] = slices.Repeat([]float64{math.Inf(1)}, len(values))

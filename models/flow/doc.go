@@ -1,40 +1,52 @@
-// Package flow runs a day: rates instead of records, hours in a moment. It counts volumes
-// (backlogs, buffers, bytes, members) and asks the batch plane for times, by way of
-// models/impact: nobody writes Kafka's rules a second time.
+// Package flow implements the flow model, which simulates rates instead of individual records and
+// therefore covers hours or days very quickly. It tracks volumes (backlogs, buffers, bytes,
+// members) and obtains the timing of incidents from the batch model through models/impact, so that
+// Kafka's rules are implemented only once.
 //
-// A day is one replication. Nothing in it ticks; each part goes through the whole day by itself
-// and hands on what the next one needs:
+// A simulation is one replication. There is no global clock: each stage covers the whole run and
+// passes its results to the next stage.
 //
-//  1. breakage.go and incident.go find the targets of faults that hit brokers, and put those
-//     together that hit one replica set. day.go asks price what each incident costs the
-//     partitions of each class, and draws one of those that it has simulated. reigns.go knows
-//     who leads a partition from then on, until controllers give it back.
-//  2. writers.go, route.go and standby.go: what producers hold, drop, give up or send elsewhere
-//     while partitions do not answer. What is left is a stream: what a producer brings to a
-//     topic, by time and partition.
-//  3. readers.go: a consumer group. While all keep up it goes from one event to the next; else in
-//     steps that are short beside the age of its lag. work.go is a member at work, sleeper.go one
-//     whose process stands still, crew the members and their coordinator, by Kafka's own machines,
-//     and deserted.go what they do without a broker. scaling.go shows the group to its autoscaler,
-//     nodes.go lets members wait for room, for which groups that share it go through the day together;
-//     commits.go sums up what members have not committed; handover.go, retention.go and state.go are
-//     what happens to a partition meanwhile. forward.go makes a stream of what a group copies on,
-//     and mirror.go stops it while it cannot write.
-//  4. machines.go, lines.go, usual.go and sheet.go: the load of brokers, time lines, what the
-//     quiet hours were like, and the ledger, in the same tally.Sheet that the batch plane fills.
+// Stage 1 simulates broker faults. broker_fault.go resolves their targets, and incident.go combines
+// faults that affect the same replica set. simulation.go samples the impact of each incident on
+// each class of partitions. leadership.go tracks which broker leads a partition until the preferred
+// leader is restored.
 //
-// Between 2 and 3, services.go takes the services around Kafka through the day (services/lapse): they hear for how long
-// writes wait, and say what they have published and how fast members work that call them.
+// Stage 2 simulates producers. producer.go, route.go and standby.go compute which records are
+// buffered, dropped, expired or rerouted while partitions are unavailable. The remaining records
+// form streams: the records that one producer writes to one topic, by time and partition.
 //
-// moving.go simulates all replicas that catch up, partition by partition: those of reassignments, and those of brokers that
-// return (copying.go) after their log recovery (recovery.go). bandwidth.go divides what machines, fetchers and throttles
-// allow among them, and contention.go adds the latency that this causes for clients. shifts.go has where
-// partitions stand from then on, and disks.go how large logs are, and when a disk is full.
+// Stage 3 simulates consumer groups (group.go). While all members keep up, a group jumps from one
+// event to the next. Otherwise it advances in steps that are short compared with the age of its
+// lag. The related files are:
 //
-// What a broker carries beside the load is a surge: bandwidth.go makes those of replicas that
-// catch up, archive.go for readers that are further behind than the memory
-// of their brokers goes back. credit.go is what a machine has saved for bursts. quota.go is how many records a second
-// quotas let through: quota_writers.go holds producers to that before any day begins, quota_readers.go a group step by step.
+//   - poll.go and pause.go: members that process records or are paused.
+//   - Package rebalance: the members and their coordinator, run by Kafka's state machines.
+//   - cluster_outage.go: the behavior of members while all brokers are down.
+//   - autoscaler.go: the inputs and decisions of a group's autoscaler.
+//   - nodes.go: members that wait for a node. Groups that share nodes are simulated together.
+//   - commits.go: the records that members have not committed.
+//   - ownership.go, retention.go and state.go: ownership changes, retention and state restoration.
+//   - forward.go and mirror.go: groups that forward records, and stop while they cannot write.
 //
-// TestDayAgainstTruth (models) holds days against the batch plane.
+// Stage 4 computes the results. broker_load.go, series.go, baseline.go and results.go produce the
+// broker load, the time series, the baseline latency and lag, and the record counts, in the same
+// tally.Counts that the batch model fills.
+//
+// Between stages 2 and 3, services.go simulates the services around Kafka
+// (models/services/timelapse). Its input is how long writes stall. Its outputs are the records that
+// services publish and the speed of the consumers that call them.
+//
+// catchup.go simulates all replicas that catch up, partition by partition: those of reassignments,
+// and those of brokers that return (catchup_restart.go) after log recovery (recovery.go).
+// bandwidth.go divides the capacity of machines, fetchers and throttles among these replicas, and
+// contention.go adds the resulting client latency. reassignment.go updates the replica placement,
+// and disks.go computes log sizes and detects full disks.
+//
+// Broker traffic beyond the regular load is an extraLoad. bandwidth.go creates it for replicas that
+// catch up, and cold_reads.go for consumers that have fallen out of the page cache. burst_credit.go
+// tracks a machine's burst credits. quota.go converts quotas to records per second;
+// quota_producer.go applies that limit to producers before any replication begins, and
+// quota_consumer.go applies it to groups step by step.
+//
+// TestFlowModelAccuracy in package models compares the flow model with the batch model.
 package flow

@@ -10,8 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// inOrder are the groups of a scenario, each behind those that forward records to it.
-func inOrder(spec *scenario.Spec) []int {
+// topologicalGroupOrder returns the group indexes, ordered so that each group comes after the
+// groups that forward records to its topics.
+func topologicalGroupOrder(spec *scenario.Spec) []int {
 	feeders := make([][]int, len(spec.Topics))
 	for g := range spec.Groups {
 		if to := spec.Groups[g].Forward; to != nil {
@@ -38,9 +39,9 @@ func inOrder(spec *scenario.Spec) []int {
 	return order
 }
 
-// addCopies adds the streams into which groups copy what they read.
-func (p *plan) addCopies() {
-	for _, g := range p.order {
+// addForwardedStreams adds the streams that forwarding groups write to their destination topics.
+func (p *plan) addForwardedStreams() {
+	for _, g := range p.groupOrder {
 		to := p.spec.Groups[g].Forward
 		if to == nil {
 			continue
@@ -50,103 +51,102 @@ func (p *plan) addCopies() {
 				if p.streams[i].topic != t {
 					continue
 				}
-				read := 1 - p.streams[i].skippedBy(p.spec, &p.spec.Groups[g])
-				s := p.newStream(p.streams[i].producer, *to, read*p.streams[i].part, p.streams[i].curve)
-				s.writer, s.router, s.home, s.config = nobody, g, i, &p.spec.Groups[g].Writer.Config
-				s.size = compressedSize(&p.spec.Producers[s.producer], s.config)
-				s.follow(&p.streams[i])
+				read := 1 - p.streams[i].shareSkippedBy(p.spec, &p.spec.Groups[g])
+				s := p.newStream(p.streams[i].producer, *to, read*p.streams[i].fraction, p.streams[i].curve)
+				s.client, s.forwarder, s.source, s.config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
+				s.recordBytes = compressedSize(&p.spec.Producers[s.producer], s.config)
+				s.copyTimingFrom(&p.streams[i])
 				p.streams = append(p.streams, s)
 			}
 		}
 	}
 }
 
-// nobody is no producer's clients, or no group.
-const nobody = -1
+// noIndex is the value of a producer or group index that refers to nothing.
+const noIndex = -1
 
-// follow lets a copy come when its original does.
-func (s *stream) follow(original *stream) {
-	s.moves, s.when, s.holes = original.moves, original.when, original.holes
+// copyTimingFrom gives a forwarded stream the same active periods and gaps as its source.
+func (s *stream) copyTimingFrom(original *stream) {
+	s.isRerouted, s.activeSpans, s.dropSpans = original.isRerouted, original.activeSpans, original.dropSpans
 }
 
-// A trail is how many records of each stream a group that forwards them has not passed on,
-// from when it falls behind until it has caught up.
-type trail struct {
-	marks  []trailMark
-	behind bool
+// A forwardBacklog tracks how many records of each stream a forwarding group has not yet forwarded,
+// from the time it falls behind until it has caught up.
+type forwardBacklog struct {
+	samples   []backlogSample
+	isLagging bool
 }
 
-type trailMark struct {
-	at     sim.Time
-	held   []float64 // by stream; where the group is not behind, that is all it will never pass on
-	behind bool
+type backlogSample struct {
+	at          sim.Time
+	unforwarded []float64 // by stream; without lag, the records that will never be forwarded
+	isLagging   bool
 }
 
-// trailStep is how often a trail is marked at most: members work on hundreds of records at a
-// time, which are even only over several polls.
-const trailStep = 5 * time.Second
+// backlogSampleInterval is the minimum time between samples of a forwardBacklog. Members process
+// hundreds of records at a time, so their rate is smooth only over several polls.
+const backlogSampleInterval = 5 * time.Second
 
-// note marks the trail after a step that began at a time.
-func (t *trail) note(g *readers, from sim.Time) {
+// recordStep samples the backlog, if necessary, after a step that began at from.
+func (t *forwardBacklog) recordStep(g *consumerGroup, from sim.Time) {
 	if g.spec.Forward == nil {
 		return
 	}
-	behind := len(g.busy) > 0 || len(g.shut) > 0
-	switch n := len(t.marks); {
-	case !behind && !t.behind:
+	behind := len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0
+	switch n := len(t.samples); {
+	case !behind && !t.isLagging:
 		return
-	case !t.behind:
+	case !t.isLagging:
 		last := make([]float64, len(g.streams))
 		if n > 0 {
-			last = t.marks[n-1].held
+			last = t.samples[n-1].unforwarded
 		}
-		t.marks = append(t.marks, trailMark{at: from, held: last, behind: true})
-	case behind && g.now.Sub(t.marks[n-1].at) < trailStep:
+		t.samples = append(t.samples, backlogSample{at: from, unforwarded: last, isLagging: true})
+	case behind && g.now.Sub(t.samples[n-1].at) < backlogSampleInterval:
 		return
 	}
-	t.marks, t.behind = append(t.marks, trailMark{at: g.now, held: g.heldBack(), behind: behind}), behind
+	t.samples, t.isLagging = append(t.samples, backlogSample{at: g.now, unforwarded: g.unprocessedByStream(), isLagging: behind}), behind
 }
 
-// heldBack is how many records of each stream the group has not processed.
-func (g *readers) heldBack() []float64 {
-	ends := g.ends
-	g.ends = slices.Clone(ends)
-	g.leave()
-	held := make([]float64, len(g.ends))
-	for k := range g.ends {
-		held[k] = g.ends[k].waits + g.ends[k].skipped + g.ends[k].deleted
+// unprocessedByStream returns how many records of each stream the group has not processed.
+func (g *consumerGroup) unprocessedByStream() []float64 {
+	ends := g.unprocessed
+	g.unprocessed = slices.Clone(ends)
+	g.countRemainingBacklog()
+	held := make([]float64, len(g.unprocessed))
+	for k := range g.unprocessed {
+		held[k] = g.unprocessed[k].pending + g.unprocessed[k].skipped + g.unprocessed[k].deleted
 	}
-	g.ends = ends
+	g.unprocessed = ends
 	return held
 }
 
-// passOn lets what a group has read come to the topic into which it copies it, as late as the
-// group was.
-func (d *day) passOn(group int) {
+// updateForwardedStreams delays the streams that a group forwards according to the group's lag.
+func (d *simulation) updateForwardedStreams(group int) {
 	g := d.groups[group]
-	if len(g.trail.marks) == 0 {
+	if len(g.forwardBacklog.samples) == 0 {
 		return
 	}
 	for i := range d.streams {
 		s := &d.streams[i]
-		if s.router != group {
+		if s.forwarder != group {
 			continue
 		}
 		for k := range g.streams {
-			if g.streams[k].stream == &d.streams[s.home] {
-				s.curve, s.part = g.trail.curve(k, g.streams[k]), 1
-				s.follow(&stream{})
+			if g.streams[k].stream == &d.streams[s.source] {
+				s.curve, s.fraction = g.forwardBacklog.outputCurve(k, g.streams[k]), 1
+				s.copyTimingFrom(&stream{})
 			}
 		}
 	}
 }
 
-// curve is the rate at which a stream comes out of the group: what came to it less what it
-// holds back, between two marks at an even rate.
-func (t *trail) curve(k int, in reading) *workload.Curve {
-	c := scenario.Curve{Shape: scenario.StepRate, Weekend: 1}
+// outputCurve returns the rate at which the group forwards stream k: its input minus the growth of
+// its backlog. The rate is constant between two samples.
+func (t *forwardBacklog) outputCurve(k int, in consumedStream) *workload.Curve {
+	c := scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1}
 	at, passed, held := sim.Time(0), 0.0, 0.0
-	until := func(next sim.Time) {
+	advanceTo := func(next sim.Time) {
 		if next <= at {
 			return
 		}
@@ -154,21 +154,21 @@ func (t *trail) curve(k int, in reading) *workload.Curve {
 		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(at), Rate: unit.Rate((out - passed) / next.Sub(at).Seconds())})
 		at, passed = next, out
 	}
-	calm := func(end sim.Time) {
+	advanceWithoutLag := func(end sim.Time) {
 		for at < end {
-			until(min(at.Add(usualStep), end))
+			advanceTo(min(at.Add(baselineSampleInterval), end))
 		}
 	}
 	behind := false
-	for i := range t.marks {
+	for i := range t.samples {
 		if !behind {
-			calm(t.marks[i].at)
+			advanceWithoutLag(t.samples[i].at)
 		}
-		held, behind = t.marks[i].held[k], t.marks[i].behind
-		until(t.marks[i].at)
+		held, behind = t.samples[i].unforwarded[k], t.samples[i].isLagging
+		advanceTo(t.samples[i].at)
 	}
 	if !behind {
-		calm(in.curve.End())
+		advanceWithoutLag(in.curve.End())
 	}
 	return workload.NewCurve(c, time.Duration(at))
 }

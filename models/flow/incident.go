@@ -11,43 +11,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An incident is breakages that meet: the next one comes before the copies that the first
-// one took are back in sync.
-type incident struct{ breakages []breakage }
+// An incident is a set of overlapping broker faults: each one starts before the replicas affected
+// by an earlier one are back in sync.
+type incident struct{ brokerFaults []brokerFault }
 
-// settles is how long after a broker's return its copies are in sync again, at least: it
-// starts and is let in.
-const settles = 20 * time.Second
+// minRejoinTime is the minimum time from a broker's return until its replicas are in sync. It
+// covers startup and rejoining the ISR.
+const minRejoinTime = 20 * time.Second
 
-// incidents puts together what has to be asked for together: breakages that hit a common
-// partition before the first one is over.
-func incidents(all []breakage, c *cluster) []incident {
+// groupIntoIncidents groups the broker faults that must be sampled together, because they affect a
+// common partition before the earlier fault is over.
+func groupIntoIncidents(all []brokerFault, c *cluster) []incident {
 	var list []incident
 	for _, b := range all {
-		c.at(b.at)
-		i := slices.IndexFunc(list, func(x incident) bool { return x.meets(&b, c) })
+		c.seekPlacement(b.at)
+		i := slices.IndexFunc(list, func(x incident) bool { return x.overlaps(&b, c) })
 		if i < 0 {
-			list = append(list, incident{[]breakage{b}})
+			list = append(list, incident{[]brokerFault{b}})
 			continue
 		}
-		list[i].breakages = append(list[i].breakages, b)
+		list[i].brokerFaults = append(list[i].brokerFaults, b)
 	}
 	return list
 }
 
-// meets reports whether a later breakage belongs to the incident.
-func (x *incident) meets(b *breakage, c *cluster) bool {
-	for i := range x.breakages {
-		earlier := &x.breakages[i]
-		if ends := earlier.inSync(); ends != sim.Never && b.at >= ends.Add(settles) {
+// overlaps reports whether a later fault belongs to the incident.
+func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
+	for i := range x.brokerFaults {
+		earlier := &x.brokerFaults[i]
+		if ends := earlier.inSyncAt(); ends != sim.Never && b.at >= ends.Add(minRejoinTime) {
 			continue
 		}
-		if earlier.fault == b.fault && b.fault.Kind == scenario.RollingRestart && earlier.copies <= b.fault.Pause {
-			continue // a rolling restart waits for each broker to run again, and this one catches up during the pause
+		if earlier.fault == b.fault && b.fault.Kind == scenario.RollingRestart && earlier.catchUpTime <= b.fault.Pause {
+			continue // a rolling restart waits for each broker, and this broker catches up during the pause
 		}
 		for _, e := range earlier.brokers {
 			for _, l := range b.brokers {
-				if e == l || slices.ContainsFunc(c.hosts[e-1], func(p int32) bool { return slices.Contains(c.placed[p], l) }) {
+				if e == l || slices.ContainsFunc(c.hostedPartitions[e-1], func(p int32) bool { return slices.Contains(c.replicas[p], l) }) {
 					return true
 				}
 			}
@@ -56,70 +56,72 @@ func (x *incident) meets(b *breakage, c *cluster) bool {
 	return false
 }
 
-// A hitClass is the partitions of a topic that an incident hits alike.
-type hitClass struct {
+// A partitionClass holds the partitions of a topic that an incident affects in the same way.
+type partitionClass struct {
 	topic      int
-	class      impact.Class
+	class      impact.PlacementClass
 	partitions []int32
-	kept       []bool          // by stream: whose acknowledged records the incident cannot take
-	early      []time.Duration // by partition: how much sooner than the topic's last it is back in sync; nil if none is
+	ackedSafe  []bool          // by stream: the incident cannot lose its acknowledged records
+	syncLead   []time.Duration // by partition: time in sync before the topic's slowest partition; may be nil
 }
 
-// classes sorts the partitions that an incident hits. The brokers of one breakage are one
-// another's equals: a partition counts how many of them it stands on. numbers is how many
-// of each breakage some partition stands on.
-func (x *incident) classes(c *cluster) (classes []hitClass, numbers []int) {
-	numbers = make([]int, len(x.breakages))
-	hit := x.partitions(c)
-	marks := make([][]int, len(hit)) // by partition and replica: the breakage, from 1
+// classifyPartitions divides the affected partitions into classes. The brokers of one fault are
+// interchangeable, so only the number of a partition's replicas on them matters. For each fault,
+// replicaCounts holds the largest number of replicas that one partition has on its brokers.
+func (x *incident) classifyPartitions(c *cluster) (classes []partitionClass, replicaCounts []int) {
+	replicaCounts = make([]int, len(x.brokerFaults))
+	hit := x.affectedPartitions(c)
+	faultNumbers := make([][]int, len(hit)) // by partition and replica: the fault's number, from 1
 	for i, p := range hit {
-		marks[i] = x.marks(c.leaderFirst(p, x.breakages[0].at))
-		for b := range x.breakages {
-			numbers[b] = max(numbers[b], count(marks[i], b+1))
+		faultNumbers[i] = x.faultNumbers(c.replicasLeaderFirst(p, x.brokerFaults[0].at))
+		for b := range x.brokerFaults {
+			replicaCounts[b] = max(replicaCounts[b], countEqual(faultNumbers[i], b+1))
 		}
 	}
-	first := make([]int, len(numbers)) // of each breakage's brokers among the incident's
-	for b := 1; b < len(numbers); b++ {
-		first[b] = first[b-1] + numbers[b-1]
+	first := make([]int, len(replicaCounts)) // offset of each fault's brokers among the incident's brokers
+	for b := 1; b < len(replicaCounts); b++ {
+		first[b] = first[b-1] + replicaCounts[b-1]
 	}
-	apart := slices.ContainsFunc(x.breakages, func(b breakage) bool { return b.at != x.breakages[0].at })
+	staggered := slices.ContainsFunc(x.brokerFaults, func(b brokerFault) bool { return b.at != x.brokerFaults[0].at })
 	for i, p := range hit {
 		topic, _ := c.topicOf(p)
-		class := classOf(marks[i], first, apart)
-		at := slices.IndexFunc(classes, func(k hitClass) bool { return k.topic == topic && k.class == class })
+		class := classOf(faultNumbers[i], first, staggered)
+		at := slices.IndexFunc(classes, func(k partitionClass) bool { return k.topic == topic && k.class == class })
 		if at < 0 {
 			at = len(classes)
-			classes = append(classes, hitClass{topic: topic, class: class})
+			classes = append(classes, partitionClass{topic: topic, class: class})
 		}
 		classes[at].partitions = append(classes[at].partitions, p)
 	}
-	return classes, numbers
+	return classes, replicaCounts
 }
 
-// partitions are those that have a copy on a broker that is hit, ascending.
-func (x *incident) partitions(c *cluster) []int32 {
+// affectedPartitions returns the partitions that have a replica on a failed broker, in ascending
+// order.
+func (x *incident) affectedPartitions(c *cluster) []int32 {
 	var hit []int32
-	for i := range x.breakages {
-		for _, b := range x.breakages[i].brokers {
-			hit = append(hit, c.hosts[b-1]...)
+	for i := range x.brokerFaults {
+		for _, b := range x.brokerFaults[i].brokers {
+			hit = append(hit, c.hostedPartitions[b-1]...)
 		}
 	}
 	slices.Sort(hit)
 	return slices.Compact(hit)
 }
 
-// marks says of each replica which breakage hits its broker first, from 1; 0: none.
-func (x *incident) marks(replicas []kafka.BrokerID) []int {
-	marks := make([]int, len(replicas))
+// faultNumbers returns, for each replica, the number (from 1) of the first fault that hits its
+// broker, or 0 if none does.
+func (x *incident) faultNumbers(replicas []kafka.BrokerID) []int {
+	faultNumbers := make([]int, len(replicas))
 	for i, r := range replicas {
-		marks[i] = 1 + slices.IndexFunc(x.breakages, func(b breakage) bool { return slices.Contains(b.brokers, r) })
+		faultNumbers[i] = 1 + slices.IndexFunc(x.brokerFaults, func(b brokerFault) bool { return slices.Contains(b.brokers, r) })
 	}
-	return marks
+	return faultNumbers
 }
 
-func count(marks []int, of int) int {
+func countEqual(faultNumbers []int, of int) int {
 	n := 0
-	for _, m := range marks {
+	for _, m := range faultNumbers {
 		if m == of {
 			n++
 		}
@@ -127,54 +129,57 @@ func count(marks []int, of int) int {
 	return n
 }
 
-// classOf numbers the brokers of a partition's replicas within the incident. Which follower is next decides whether
-// the new leader is hit too, where brokers fail one after the other.
-func classOf(marks, first []int, apart bool) impact.Class {
-	class := make([]byte, len(marks))
+// classOf builds a partition's class by numbering the brokers of its replicas within the incident.
+// If the brokers fail at different times, the order of the followers is kept, because it determines
+// whether the new leader fails too.
+func classOf(faultNumbers, first []int, staggered bool) impact.PlacementClass {
+	class := make([]byte, len(faultNumbers))
 	used := make([]int, len(first))
-	for i, m := range marks {
+	for i, m := range faultNumbers {
 		if m > 0 {
 			used[m-1]++
 			class[i] = byte(first[m-1] + used[m-1])
 		}
 	}
-	if apart && class[0] != 0 && slices.Contains(class, 0) {
-		return impact.Class(class)
+	if staggered && class[0] != 0 && slices.Contains(class, 0) {
+		return impact.PlacementClass(class)
 	}
-	slices.SortFunc(class[1:], func(a, b byte) int { // brokers that are hit first, ascending
+	slices.SortFunc(class[1:], func(a, b byte) int { // failed brokers first, in ascending order
 		return int(a-1) - int(b-1)
 	})
-	return impact.Class(class)
+	return impact.PlacementClass(class)
 }
 
-// faults returns the incident as the batch model simulates it for the partitions from first to end-1. A broker
-// that recovers its logs or catches up is not in sync, so it counts as down until then.
-func (x *incident) faults(numbers []int, first, end int32) (faults []scenario.Fault, brokers int) {
-	latest := make([][]int, len(x.breakages)) // by breakage: the latest fault on each of its brokers
+// batchFaults returns the faults with which the batch model simulates the incident for partitions
+// first to end-1. A broker that recovers its logs or catches up is not in sync, so it counts as
+// down until then.
+func (x *incident) batchFaults(replicaCounts []int, first, end int32) (faults []scenario.Fault, brokers int) {
+	latest := make([][]int, len(x.brokerFaults)) // by broker fault: index of the latest fault on each of its brokers
 	add := func(i, n int) {
 		for range n {
 			brokers++
 			latest[i] = append(latest[i], len(faults))
-			faults = append(faults, x.faultOf(i, x.breakages[i].kind, scenario.Target{Kind: scenario.TargetBroker, Node: brokers}, first, end))
+			faults = append(faults, x.batchFault(i, x.brokerFaults[i].kind, scenario.Target{Kind: scenario.TargetBroker, Node: brokers}, first, end))
 		}
 	}
-	for i := range x.breakages {
-		add(i, numbers[i])
-		for _, v := range x.breakages[i].voters {
-			faults = append(faults, x.faultOf(i, scenario.ControllerCrash, scenario.Target{Kind: scenario.TargetController, Node: v}, 0, 0))
+	for i := range x.brokerFaults {
+		add(i, replicaCounts[i])
+		for _, v := range x.brokerFaults[i].voters {
+			faults = append(faults, x.batchFault(i, scenario.ControllerCrash, scenario.Target{Kind: scenario.TargetController, Node: v}, 0, 0))
 		}
 	}
-	// Of many that break alike, the others are there for clients that ask any broker and find a dead one.
-	for i := range x.breakages {
-		if x.firstOn(i) == i {
-			add(i, len(x.breakages[i].brokers)-numbers[i])
+	// Add the remaining brokers of each fault. They matter to clients that contact an arbitrary
+	// broker and find it down.
+	for i := range x.brokerFaults {
+		if x.firstFaultOnSameBrokers(i) == i {
+			add(i, len(x.brokerFaults[i].brokers)-replicaCounts[i])
 		}
 	}
-	for i := range x.breakages {
-		same := x.firstOn(i)
+	for i := range x.brokerFaults {
+		same := x.firstFaultOnSameBrokers(i)
 		for k := 0; same != i && k < len(latest[same]); k++ {
 			before := &faults[latest[same][k]]
-			if again := x.faultOf(i, x.breakages[i].kind, before.Target, first, end); !extend(before, &again) {
+			if again := x.batchFault(i, x.brokerFaults[i].kind, before.Target, first, end); !mergeFaults(before, &again) {
 				latest[same][k], faults = len(faults), append(faults, again)
 			}
 		}
@@ -182,24 +187,26 @@ func (x *incident) faults(numbers []int, first, end int32) (faults []scenario.Fa
 	return faults, brokers
 }
 
-// firstOn returns the first breakage that hits the same brokers as breakage i.
-func (x *incident) firstOn(i int) int {
-	return slices.IndexFunc(x.breakages, func(b breakage) bool { return slices.Equal(b.brokers, x.breakages[i].brokers) })
+// firstFaultOnSameBrokers returns the index of the first fault that hits the same brokers as fault
+// i.
+func (x *incident) firstFaultOnSameBrokers(i int) int {
+	return slices.IndexFunc(x.brokerFaults, func(b brokerFault) bool { return slices.Equal(b.brokers, x.brokerFaults[i].brokers) })
 }
 
-// brokerCount is how many brokers the incident hits. Those that break again count once.
+// brokerCount returns the number of brokers that the incident hits. Brokers that fail repeatedly
+// count once.
 func (x *incident) brokerCount() (n int) {
-	for i := range x.breakages {
-		if x.firstOn(i) == i {
-			n += len(x.breakages[i].brokers)
+	for i := range x.brokerFaults {
+		if x.firstFaultOnSameBrokers(i) == i {
+			n += len(x.brokerFaults[i].brokers)
 		}
 	}
 	return n
 }
 
-// extend merges a second fault of a broker into the first if the broker has not rejoined the ISR by
-// then, and reports whether it did.
-func extend(first, second *scenario.Fault) bool {
+// mergeFaults merges a broker's second fault into the first if the broker has not rejoined the ISR
+// by then, and reports whether it did.
+func mergeFaults(first, second *scenario.Fault) bool {
 	if first.Duration != scenario.Forever && second.At > first.At+first.Duration {
 		return false
 	}
@@ -214,85 +221,86 @@ func extend(first, second *scenario.Fault) bool {
 	return true
 }
 
-// early returns how much sooner each of some partitions is back in sync than the last of the partitions
-// from first to end-1; nil if no replica has to catch up.
-func (x *incident) early(c *cluster, partitions []int32, first, end int32) []time.Duration {
+// syncLeadTimes returns how much sooner each given partition is back in sync than the slowest of
+// partitions first to end-1. It returns nil if no replica has to catch up.
+func (x *incident) syncLeadTimes(c *cluster, partitions []int32, first, end int32) []time.Duration {
 	var early []time.Duration
-	if !slices.ContainsFunc(x.breakages, func(b breakage) bool { return len(b.catchUps) > 0 }) {
+	if !slices.ContainsFunc(x.brokerFaults, func(b brokerFault) bool { return len(b.catchUps) > 0 }) {
 		return nil
 	}
 	for _, p := range partitions {
-		early = append(early, x.inSync(c.placed[p], first, end).Sub(x.inSync(c.placed[p], p, p+1)))
+		early = append(early, x.inSyncAt(c.replicas[p], first, end).Sub(x.inSyncAt(c.replicas[p], p, p+1)))
 	}
 	return early
 }
 
-// inSync is when some brokers have caught up in the partitions from first to end-1.
-func (x *incident) inSync(brokers []kafka.BrokerID, first, end int32) (at sim.Time) {
-	for i := range x.breakages {
-		if b := &x.breakages[i]; b.hitsAnyOf(brokers) {
-			at = max(at, b.at.Add(b.lacksIn(first, end)))
+// inSyncAt returns the time at which the given brokers have caught up in partitions first to end-1.
+func (x *incident) inSyncAt(brokers []kafka.BrokerID, first, end int32) (at sim.Time) {
+	for i := range x.brokerFaults {
+		if b := &x.brokerFaults[i]; b.hitsAnyOf(brokers) {
+			at = max(at, b.at.Add(b.outOfSyncTimeFor(first, end)))
 		}
 	}
 	return at
 }
 
-// slowest returns the partition that is back in sync last.
-func (x *incident) slowest(c *cluster, partitions []int32) int32 {
+// slowestPartition returns the partition that is back in sync last.
+func (x *incident) slowestPartition(c *cluster, partitions []int32) int32 {
 	return slices.MaxFunc(partitions, func(p, q int32) int {
-		return cmp.Compare(x.inSync(c.placed[p], p, p+1), x.inSync(c.placed[q], q, q+1))
+		return cmp.Compare(x.inSyncAt(c.replicas[p], p, p+1), x.inSyncAt(c.replicas[q], q, q+1))
 	})
 }
 
 // resampleOffline replaces the outcomes of the classes that lost all replicas. The brokers of a sampled
 // incident are down until the topic's slowest partition has caught up, but these partitions have a
 // leader as soon as their own replicas are back.
-func (d *day) resampleOffline(x *incident, topic *impact.Incident, numbers []int, classes []hitClass, outcomes []impact.Outcome, draw int) error {
+func (d *simulation) resampleOffline(x *incident, topic *impact.Incident, replicaCounts []int, classes []partitionClass, outcomes []impact.Outcome, draw int) error {
 	var offline []int
 	var partitions []int32
 	own := *topic
 	own.Classes = nil
 	for i := range classes {
-		if c := &classes[i]; c.early != nil && !c.class.Survives() {
+		if c := &classes[i]; c.syncLead != nil && !c.class.HasUnaffectedReplica() {
 			offline, partitions, own.Classes = append(offline, i), append(partitions, c.partitions...), append(own.Classes, c.class)
 		}
 	}
 	if len(offline) == 0 {
 		return nil
 	}
-	p := x.slowest(&d.cluster, partitions)
-	if own.Faults, _ = x.faults(numbers, p, p+1); slices.EqualFunc(own.Faults, topic.Faults, func(a, b scenario.Fault) bool { return a.Duration == b.Duration }) {
+	p := x.slowestPartition(&d.cluster, partitions)
+	if own.Faults, _ = x.batchFaults(replicaCounts, p, p+1); slices.EqualFunc(own.Faults, topic.Faults, func(a, b scenario.Fault) bool { return a.Duration == b.Duration }) {
 		return nil
 	}
-	sooner, err := d.market.Outcomes(d.ctx, own, draw)
+	sooner, err := d.sampler.Outcomes(d.ctx, own, draw)
 	if err != nil {
 		return err
 	}
 	for k, i := range offline {
-		outcomes[i], classes[i].early = sooner[k], x.early(&d.cluster, classes[i].partitions, p, p+1)
+		outcomes[i], classes[i].syncLead = sooner[k], x.syncLeadTimes(&d.cluster, classes[i].partitions, p, p+1)
 	}
 	return nil
 }
 
-// rack is where the first broker that breaks stands.
-func (x *incident) rack(c *cluster) string {
-	if hit := x.breakages[0].brokers; len(hit) > 0 {
-		return c.nodes[hit[0]-1].Rack
+// firstRack returns the rack of the first broker that fails.
+func (x *incident) firstRack(c *cluster) string {
+	if hit := x.brokerFaults[0].brokers; len(hit) > 0 {
+		return c.brokers[hit[0]-1].Rack
 	}
 	return ""
 }
 
-// faultOf is what breakage i does to one node. A lost rack is lost machines.
-func (x *incident) faultOf(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
+// batchFault returns the batch model's fault for one node of broker fault i. A rack loss becomes a
+// machine loss.
+func (x *incident) batchFault(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
 	if kind == scenario.RackLoss {
 		kind = scenario.MachineLoss
 	}
-	b := &x.breakages[i]
+	b := &x.brokerFaults[i]
 	f := *b.fault
-	f.Drawn, f.Move = false, nil // it costs the same
-	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.breakages[0].at), b.lacksIn(first, end), 0, target
+	f.IsSampled, f.Move = false, nil // these fields do not affect the impact
+	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.brokerFaults[0].at), b.outOfSyncTimeFor(first, end), 0, target
 	if kind == scenario.ControllerCrash { // a controller does not wait for the logs of its broker
-		f.Duration = b.away
+		f.Duration = b.downtime
 	}
 	return f
 }

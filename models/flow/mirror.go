@@ -12,79 +12,81 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// standStillWith lets a group that forwards what it reads stop reading while it cannot write.
-func (d *day) standStillWith(group int) {
+// applyForwardingBackpressure makes a forwarding group stop consuming while it cannot write to its
+// destination.
+func (d *simulation) applyForwardingBackpressure(group int) {
 	if d.spec.Groups[group].Writer == nil {
 		return
 	}
-	d.blockReading(group)
-	d.failTasks(group)
+	d.blockOnFullBuffers(group)
+	d.failTasksOnOversizedRecords(group)
 }
 
-// blockReading stops a group while the buffers of its producers are full of what the other cluster does not take.
-// What a producer gives up meanwhile its member reads again, from its last commit: nothing is lost.
-func (d *day) blockReading(group int) {
-	if len(d.unsent[group]) == 0 {
+// blockOnFullBuffers stops a group while its producers' buffers are full of records that the
+// destination cluster does not accept. Nothing is lost: if a record expires, the member reads it
+// again from its last commit.
+func (d *simulation) blockOnFullBuffers(group int) {
+	if len(d.forwardStalls[group]) == 0 {
 		return
 	}
 	spec := *d.spec.Groups[group].Writer
 	spec.Config.DeliveryTimeout = scenario.Forever
-	w := writer{spec: &spec}
+	w := producerState{spec: &spec}
 	for i := range d.streams {
-		if s := &d.streams[i]; s.router == group {
-			w.copies = append(w.copies, &d.streams[s.home])
+		if s := &d.streams[i]; s.forwarder == group {
+			w.forwardedSources = append(w.forwardedSources, &d.streams[s.source])
 			spec.RecordSize.Mean = max(spec.RecordSize.Mean, d.spec.Producers[s.producer].RecordSize.Mean)
 		}
 	}
-	for _, x := range d.unsent[group] {
-		if all := w.offered(x.from, x.until); all > 0 {
-			part := d.streams[d.streams[x.stream].home].records(x.from, x.until) / all
-			w.addWait(wait{x.span, x.until, part * x.share})
+	for _, x := range d.forwardStalls[group] {
+		if all := w.offered(x.from, x.arrivalsEnd); all > 0 {
+			part := d.streams[d.streams[x.stream].source].records(x.from, x.arrivalsEnd) / all
+			w.addStall(writeStall{x.span, x.arrivalsEnd, part * x.share})
 		}
 	}
-	loadEnds, _ := d.ends()
-	for _, waits := range w.together() {
-		if full := w.fills(waits, loadEnds); full.to > full.from {
-			for p := range d.partitionsOf(group) {
-				d.troubles[group] = append(d.troubles[group], trouble{from: full.from, partition: int32(p), ready: []comeback{{at: w.drains(waits, loadEnds)}}})
+	loadEnds, _ := d.endTimes()
+	for _, stalls := range w.overlappingStalls() {
+		if full := w.bufferFullSpan(stalls, loadEnds); full.to > full.from {
+			for p := range d.groupPartitionCount(group) {
+				d.readOutages[group] = append(d.readOutages[group], readOutage{from: full.from, partition: int32(p), resumes: []readResume{{at: w.bufferDrainTime(stalls, loadEnds)}}})
 			}
 		}
 	}
 }
 
-func (d *day) partitionsOf(group int) (n int) {
+func (d *simulation) groupPartitionCount(group int) (n int) {
 	for _, t := range d.spec.Groups[group].Topics {
 		n += d.spec.Topics[t].Partitions
 	}
 	return n
 }
 
-// failTasks ends the work of each member at the first record that it can never write. A task of MirrorMaker 2 then
-// fails, and keeps its partitions until somebody restarts it (AbstractWorkerSourceTask.sendRecords,
-// WorkerSourceTask.producerSendFailed).
-func (d *day) failTasks(group int) {
+// failTasksOnOversizedRecords stops each member at the first record that is too large to forward. A
+// MirrorMaker 2 task fails on such a record and keeps its partitions until it is restarted
+// (AbstractWorkerSourceTask.sendRecords, WorkerSourceTask.producerSendFailed).
+func (d *simulation) failTasksOnOversizedRecords(group int) {
 	g := &d.spec.Groups[group]
-	draws := rng.New(d.seed, "group/"+g.Name, "records that are too large")
-	first, before := 0, len(d.troubles[group])
+	random := rng.New(d.seed, "group/"+g.Name, "records that are too large")
+	first, before := 0, len(d.readOutages[group])
 	defer func() {
-		if len(d.troubles[group]) > before {
-			d.warnings = append(d.warnings, d.spec.Refused(g))
+		if len(d.readOutages[group]) > before {
+			d.warnings = append(d.warnings, d.spec.RejectedRecordMessage(g))
 		}
 	}()
 	for _, t := range g.Topics {
 		for i := range d.streams {
 			s := &d.streams[i]
-			if s.router != group || d.streams[s.home].topic != t {
+			if s.forwarder != group || d.streams[s.source].topic != t {
 				continue
 			}
-			share := d.tooLarge(g.Writer, s)
+			share := d.oversizedShare(g.Writer, s)
 			if share == 0 {
 				continue
 			}
 			for n := range d.spec.Topics[t].Partitions {
-				good := math.Floor(math.Log(1-draws.Float64()) / math.Log1p(-share)) // before the first: none where all are too large
-				if at := d.streams[s.home].reaches(n, good); at < sim.Time(d.spec.Duration) {
-					d.troubles[group] = append(d.troubles[group], trouble{from: at, partition: int32(first + n), ready: []comeback{{at: sim.Never}}, fails: true})
+				good := math.Floor(math.Log(1-random.Float64()) / math.Log1p(-share)) // records before the first oversized one; 0 if all are oversized
+				if at := d.streams[s.source].timeToReach(n, good); at < sim.Time(d.spec.Duration) {
+					d.readOutages[group] = append(d.readOutages[group], readOutage{from: at, partition: int32(first + n), resumes: []readResume{{at: sim.Never}}, failsOwner: true})
 				}
 			}
 		}
@@ -92,27 +94,29 @@ func (d *day) failTasks(group int) {
 	}
 }
 
-// tooLarge is which share of a stream's records its writer's client or the topic refuses.
-func (d *day) tooLarge(w *scenario.Producer, s *stream) float64 {
-	sizes := workload.NewSizes(d.spec.Producers[s.producer].RecordSize)
-	refused := func(size int) bool {
-		return producer.Refuses(w.Client, &w.Config, unit.Bytes(size)) || d.spec.Topics[s.topic].Refuses(w, unit.Bytes(size))
+// oversizedShare returns the share of a stream's records that the producer or the topic rejects as
+// too large.
+func (d *simulation) oversizedShare(w *scenario.Producer, s *stream) float64 {
+	sizes := workload.NewSizeSampler(d.spec.Producers[s.producer].RecordSize)
+	isRejected := func(size int) bool {
+		return producer.IsRecordTooLarge(w.Client, &w.Config, unit.Bytes(size)) || d.spec.Topics[s.topic].RejectsRecord(w, unit.Bytes(size))
 	}
-	most := int(sizes.Most())
-	if !refused(most) {
+	most := int(sizes.PracticalMax())
+	if !isRejected(most) {
 		return 0
 	}
-	return sizes.Above(unit.Bytes(sort.Search(most, refused) - 1))
+	return sizes.FractionAbove(unit.Bytes(sort.Search(most, isRejected) - 1))
 }
 
-// reaches is when a partition has got so many records.
-func (s *stream) reaches(partition int, records float64) sim.Time {
+// timeToReach returns the time at which a partition has received the given number of records from
+// the stream, or Never.
+func (s *stream) timeToReach(partition int, records float64) sim.Time {
 	low, high := sim.Time(0), s.curve.End()
-	if s.share(partition)*s.records(low, high) <= records {
+	if s.partitionShare(partition)*s.records(low, high) <= records {
 		return sim.Never
 	}
 	for high > low+1 {
-		if middle := low + (high-low)/2; s.share(partition)*s.records(0, middle) <= records {
+		if middle := low + (high-low)/2; s.partitionShare(partition)*s.records(0, middle) <= records {
 			low = middle
 		} else {
 			high = middle

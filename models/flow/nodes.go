@@ -9,83 +9,85 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A lodging is the nodes that a group runs on.
-type lodging struct {
-	pools *nodes.Pools // nil: there is always room
-	group int
-	day   *day
+// groupNodes connects a group to the node pools on which its pods run.
+type groupNodes struct {
+	pools      *nodes.Pools // nil if capacity is unlimited
+	group      int
+	simulation *simulation
 }
 
-func (l *lodging) pod(number int) nodes.Member { return nodes.Member{Group: l.group, Number: number} }
+func (l *groupNodes) pod(number int) nodes.Member { return nodes.Member{Group: l.group, Index: number} }
 
-// findRoom starts a pod when a node has room for it.
-func (g *readers) findRoom(pod int) {
-	g.startAt(g.lodging.pools.Ask(g.now, g.lodging.pod(pod)), pod)
+// schedulePod starts a pod as soon as a node has capacity for it.
+func (g *consumerGroup) schedulePod(pod int) {
+	g.startPodAt(g.nodes.pools.Schedule(g.now, g.nodes.pod(pod)), pod)
 }
 
-func (g *readers) startAt(room sim.Time, pod int) {
+func (g *consumerGroup) startPodAt(scheduledAt sim.Time, pod int) {
 	for i := range g.spec.ConsumersOf(pod) {
-		g.expect(memberFault{at: room.Add(g.spec.Startup), member: int32(i), what: memberStarts})
+		g.scheduleEvent(memberEvent{at: scheduledAt.Add(g.spec.Startup), member: int32(i), kind: memberStarts})
 	}
 }
 
 // cancelStart cancels the pending start of a pod.
-func (g *readers) cancelStart(pod int) {
-	g.coming = slices.DeleteFunc(g.coming, func(f memberFault) bool { return f.what == memberStarts && g.spec.PodOf(int(f.member)) == pod })
+func (g *consumerGroup) cancelStart(pod int) {
+	g.pendingEvents = slices.DeleteFunc(g.pendingEvents, func(f memberEvent) bool { return f.kind == memberStarts && g.spec.PodOf(int(f.member)) == pod })
 }
 
-// freeRoom gives the room of a pod that is no longer wanted to a waiting pod of any group.
-func (g *readers) freeRoom(pod int) {
-	if next, moved := g.lodging.pools.Release(g.now, g.lodging.pod(pod)); moved {
-		other := g.lodging.day.groups[next.Group]
-		other.cancelStart(next.Number)
-		other.startAt(next.At, next.Number)
+// releasePod gives the node capacity of a removed pod to a pending pod of any group.
+func (g *consumerGroup) releasePod(pod int) {
+	if next, moved := g.nodes.pools.Release(g.now, g.nodes.pod(pod)); moved {
+		other := g.nodes.simulation.groups[next.Group]
+		other.cancelStart(next.Index)
+		other.startPodAt(next.At, next.Index)
 	}
 }
 
-// loseNode kills the members of a node, of whichever group, and lets them look for room again.
-func (g *readers) loseNode(fault int) {
-	d, f := g.lodging.day, &g.faults[fault]
-	lost, again := g.lodging.pools.Lose(g.now, f)
+// loseNode crashes the members of all groups on a failed node and reschedules their pods.
+func (g *consumerGroup) loseNode(fault int) {
+	d, f := g.nodes.simulation, &g.faults[fault]
+	lost, rescheduleAt := g.nodes.pools.LoseNode(g.now, f)
 	if len(lost) == 0 {
-		d.warnings = append(d.warnings, fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.Nowhere))
+		d.warnings = append(d.warnings, fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.NoNodeReason))
 	}
 	for _, m := range lost {
 		other := d.groups[m.Group]
-		other.cancelStart(m.Number)
-		for i := range other.spec.ConsumersOf(m.Number) {
-			if other.crew.Members[i].Up {
-				other.expect(memberFault{at: g.now, member: int32(i), what: memberDies})
+		other.cancelStart(m.Index)
+		for i := range other.spec.ConsumersOf(m.Index) {
+			if other.membership.Members[i].Up {
+				other.scheduleEvent(memberEvent{at: g.now, member: int32(i), kind: memberCrashes})
 			}
-			other.expect(memberFault{at: again, member: int32(i), what: memberMoves})
+			other.scheduleEvent(memberEvent{at: rescheduleAt, member: int32(i), kind: memberRescheduled})
 		}
 	}
 }
 
-// happenToNode does what a change has to do with nodes, and reports whether that is all.
-func (g *readers) happenToNode(f *memberFault) bool {
-	l, pod := &g.lodging, g.spec.PodOf(int(f.member))
-	switch f.what { //nolint:exhaustive // the others happen wherever a member runs
-	case nodeIsLost:
-		g.loseNode(f.fault)
+// applyNodeEvent applies the node-related part of an event and reports whether the event is fully
+// handled.
+func (g *consumerGroup) applyNodeEvent(f *memberEvent) bool {
+	l, pod := &g.nodes, g.spec.PodOf(int(f.member))
+	switch f.kind { //nolint:exhaustive // the others happen wherever a member runs
+	case nodeFails:
+		g.loseNode(f.faultIndex)
 		return true
-	case memberMoves:
-		if int(f.member) < g.wanted() && l.pools.Ready(l.pod(pod)) == sim.Never {
-			g.findRoom(pod)
+	case memberRescheduled:
+		if int(f.member) < g.desiredMembers() && l.pools.ReadyAt(l.pod(pod)) == sim.Never {
+			g.schedulePod(pod)
 		}
 		return true
 	case memberStarts: // the end of another fault does not end the wait for a node
-		return l.pools.Ready(l.pod(pod)) > g.now
+		return l.pools.ReadyAt(l.pod(pod)) > g.now
 	}
 	return false
 }
 
-// turns are the groups in the order in which they go through the day. Those that share their nodes take what the
-// others leave, so they do it together; no other group reads what they write.
-func turns(spec *scenario.Spec, order []int) (all [][]int) {
+// groupBatches returns the batches in which groups are simulated, in order. Groups that share a
+// node pool compete for capacity, so they form one batch. These batches come last, because no other
+// group consumes their output.
+func groupBatches(spec *scenario.Spec, order []int) (all [][]int) {
 	var pools [][]int
 	for _, g := range order {
-		if !spec.SharesNodes(g) {
+		if !spec.SharesNodePool(g) {
 			all = append(all, []int{g})
 			continue
 		}

@@ -6,8 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// countedUntil has, by partition, the time until which a state such as "leaderless" has been counted. Incidents
-// that are sampled separately can hit a partition at the same time, and that time must count only once.
+// countedUntil holds, for each partition, the time up to which a state such as "leaderless" has
+// been counted. Separately sampled incidents can affect a partition at the same time, and that time
+// must count only once.
 type countedUntil []sim.Time
 
 // overlap records that partitions are in the state for some time, and returns how much of that time, summed over

@@ -8,236 +8,244 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A layer is records of a backlog that were generated one after the other, at an even
-// rate, from one time to another.
-type layer struct {
-	amount    float64
-	from, to  sim.Time
-	partition int32 // whose they are; every: those of all partitions of the member
-	again     bool  // they have been processed before
+// A recordRange is a part of a backlog whose records were created at a constant rate between two
+// times.
+type recordRange struct {
+	count       float64
+	from, to    sim.Time
+	partition   int32 // allPartitions if spread over all of the member's partitions
+	redelivered bool  // the records have been processed before
 }
 
-const every int32 = -1
+const allPartitions int32 = -1
 
-// A queue is records that wait for a member, the first in line first.
-type queue struct {
-	layers []layer
+// A recordQueue is a FIFO queue of the records that wait for a member.
+type recordQueue struct {
+	ranges []recordRange
 	head   int
 	total  float64
 }
 
-// smallest is an amount below which nothing waits: sums of parts leave such rests.
-const smallest = 1e-6
+// epsilon is the record count below which a backlog counts as empty. Sums of fractions leave
+// rounding errors of this size.
+const epsilon = 1e-6
 
-func (q *queue) add(l layer) {
-	if l.amount <= 0 {
+func (q *recordQueue) add(l recordRange) {
+	if l.count <= 0 {
 		return
 	}
-	q.total += l.amount
-	if n := len(q.layers); n > q.head {
-		// What comes in one step after the other is one layer.
-		if last := &q.layers[n-1]; last.partition == l.partition && last.again == l.again && last.to == l.from && even(last, &l) {
-			last.amount += l.amount
+	q.total += l.count
+	if n := len(q.ranges); n > q.head {
+		// Merge the arrivals of consecutive steps into one range.
+		if last := &q.ranges[n-1]; last.partition == l.partition && last.redelivered == l.redelivered && last.to == l.from && haveSimilarRate(last, &l) {
+			last.count += l.count
 			last.to = l.to
 			return
 		}
 	}
-	q.layers = append(q.layers, l)
+	q.ranges = append(q.ranges, l)
 }
 
-// even reports whether two layers have nearly the same rate, so that one can stand for both.
-func even(a, b *layer) bool {
-	x, y := a.amount*float64(b.to.Sub(b.from)), b.amount*float64(a.to.Sub(a.from))
+// haveSimilarRate reports whether the rates of two ranges are close enough to merge them.
+func haveSimilarRate(a, b *recordRange) bool {
+	x, y := a.count*float64(b.to.Sub(b.from)), b.count*float64(a.to.Sub(a.from))
 	return x <= 1.02*y && y <= 1.02*x
 }
 
-// take removes up to amount records from the front and appends them to out.
-func (q *queue) take(amount float64, out []layer) []layer {
-	for amount > smallest && q.head < len(q.layers) {
-		l := &q.layers[q.head]
-		if l.amount <= amount {
-			amount -= l.amount
-			q.total -= l.amount
+// take removes up to count records from the front of the queue and appends them to out.
+func (q *recordQueue) take(count float64, out []recordRange) []recordRange {
+	for count > epsilon && q.head < len(q.ranges) {
+		l := &q.ranges[q.head]
+		if l.count <= count {
+			count -= l.count
+			q.total -= l.count
 			out = append(out, *l)
 			q.head++
 			continue
 		}
-		first, rest := l.cut(amount)
+		first, rest := l.split(count)
 		out = append(out, first)
 		*l = rest
-		q.total -= amount
-		amount = 0
+		q.total -= count
+		count = 0
 	}
-	q.tidy()
+	q.compact()
 	return out
 }
 
-// front keeps of the queue only the layers of the partition that is first in line, and
-// returns the others.
-func (q *queue) front() (others []layer) {
-	first := q.layers[q.head].partition
-	kept := q.layers[:0]
+// keepFirstPartition keeps only the ranges of the partition at the front of the queue, and returns
+// the other ranges.
+func (q *recordQueue) keepFirstPartition() (others []recordRange) {
+	first := q.ranges[q.head].partition
+	kept := q.ranges[:0]
 	q.total = 0
-	for _, l := range q.layers[q.head:] {
+	for _, l := range q.ranges[q.head:] {
 		if l.partition != first {
 			others = append(others, l)
 			continue
 		}
 		kept = append(kept, l)
-		q.total += l.amount
+		q.total += l.count
 	}
-	q.layers, q.head = kept, 0
+	q.ranges, q.head = kept, 0
 	return others
 }
 
-// fetch moves up to most records of each partition to the client's buffer: layers of every
-// partition hold those of n. asked says whether a partition is asked for.
-func (q *queue) fetch(most float64, n float64, buffer *queue, asked func(partition int32) bool) {
-	layers := q.layers[q.head:]
-	others := max(0, n-backlogs(layers)) // what is new in a partition comes behind its backlog
-	kept := q.layers[:0]
+// fetch moves up to limit records per partition to the client's buffer. n is the number of the
+// member's partitions, which an allPartitions range covers. isRequested reports whether the fetch
+// includes a partition.
+func (q *recordQueue) fetch(limit float64, n float64, buffer *recordQueue, isRequested func(partition int32) bool) {
+	ranges := q.ranges[q.head:]
+	others := max(0, n-countPartitionBacklogs(ranges)) // new records of a partition wait behind its backlog
+	kept := q.ranges[:0]
 	q.total, q.head = 0, 0
-	var few [8]room
-	rooms := few[:0]
-	for _, l := range layers {
-		k := slices.IndexFunc(rooms, func(r room) bool { return r.partition == l.partition })
+	var few [8]fetchAllowance
+	allowances := few[:0]
+	for _, l := range ranges {
+		k := slices.IndexFunc(allowances, func(r fetchAllowance) bool { return r.partition == l.partition })
 		if k < 0 {
-			k = len(rooms)
-			rooms = append(rooms, room{partition: l.partition})
+			k = len(allowances)
+			allowances = append(allowances, fetchAllowance{partition: l.partition})
 			switch {
-			case l.partition == every:
-				rooms[k].left = most * others
-			case asked(l.partition):
-				rooms[k].left = most
+			case l.partition == allPartitions:
+				allowances[k].remaining = limit * others
+			case isRequested(l.partition):
+				allowances[k].remaining = limit
 			}
 		}
-		if part := min(l.amount, rooms[k].left); part > 0 {
-			first, rest := l.cut(part)
+		if part := min(l.count, allowances[k].remaining); part > 0 {
+			first, rest := l.split(part)
 			buffer.append(first)
-			rooms[k].left -= part
+			allowances[k].remaining -= part
 			l = rest
 		}
-		if l.amount > smallest {
+		if l.count > epsilon {
 			kept = append(kept, l)
-			q.total += l.amount
+			q.total += l.count
 		}
 	}
-	q.layers = kept
+	q.ranges = kept
 }
 
-// A room is how many records of a partition an answer still takes.
-type room struct {
+// A fetchAllowance is the number of records of a partition that still fit into a fetch response.
+type fetchAllowance struct {
 	partition int32
-	left      float64
+	remaining float64
 }
 
-// backlogs is how many partitions have layers of their own.
-func backlogs(layers []layer) float64 {
+// countPartitionBacklogs returns the number of distinct partitions that have a range of their own.
+func countPartitionBacklogs(ranges []recordRange) float64 {
 	n := 0.0
-	for i := range layers {
-		if p := layers[i].partition; p != every && !slices.ContainsFunc(layers[:i], func(l layer) bool { return l.partition == p }) {
+	for i := range ranges {
+		if p := ranges[i].partition; p != allPartitions && !slices.ContainsFunc(ranges[:i], func(l recordRange) bool { return l.partition == p }) {
 			n++
 		}
 	}
 	return n
 }
 
-// cut parts a layer into its first records, so many, and the rest.
-func (l layer) cut(amount float64) (first, rest layer) {
-	at := l.from.Add(time.Duration(float64(l.to.Sub(l.from)) * min(1, amount/l.amount)))
+// split divides a range into its first count records and the rest.
+func (l recordRange) split(count float64) (first, rest recordRange) {
+	at := l.from.Add(time.Duration(float64(l.to.Sub(l.from)) * min(1, count/l.count)))
 	first, rest = l, l
-	first.amount, first.to = amount, at
-	rest.amount, rest.from = l.amount-amount, at
+	first.count, first.to = count, at
+	rest.count, rest.from = l.count-count, at
 	return first, rest
 }
 
-// plain reports whether none of some layers is of a single partition.
-func plain(layers []layer) bool {
-	return !slices.ContainsFunc(layers, func(l layer) bool { return l.partition != every })
+// isUniform reports whether every range covers all partitions of the member rather than a single
+// partition.
+func isUniform(ranges []recordRange) bool {
+	return !slices.ContainsFunc(ranges, func(l recordRange) bool { return l.partition != allPartitions })
 }
 
-// restore makes layers the whole queue.
-func (q *queue) restore(layers []layer) {
-	q.layers, q.head, q.total = layers, 0, 0
-	for k := range layers {
-		q.total += layers[k].amount
+// setRanges replaces the contents of the queue.
+func (q *recordQueue) setRanges(ranges []recordRange) {
+	q.ranges, q.head, q.total = ranges, 0, 0
+	for k := range ranges {
+		q.total += ranges[k].count
 	}
 }
 
-// copy makes the queue what another one is.
-func (q *queue) copy(other *queue) {
-	q.layers, q.head, q.total = append(q.layers[:0], other.layers[other.head:]...), 0, other.total
+// copyFrom replaces the contents of the queue with a copy of other.
+func (q *recordQueue) copyFrom(other *recordQueue) {
+	q.ranges, q.head, q.total = append(q.ranges[:0], other.ranges[other.head:]...), 0, other.total
 }
 
-// append puts a layer behind the others as it is.
-func (q *queue) append(l layer) {
-	q.layers = append(q.layers, l)
-	q.total += l.amount
+// append adds a range to the back of the queue without merging it.
+func (q *recordQueue) append(l recordRange) {
+	q.ranges = append(q.ranges, l)
+	q.total += l.count
 }
 
-// tidy forgets what has been taken.
-func (q *queue) tidy() {
-	if q.head == len(q.layers) {
-		q.layers, q.head, q.total = q.layers[:0], 0, 0
+// compact releases the ranges that have been taken from the queue.
+func (q *recordQueue) compact() {
+	if q.head == len(q.ranges) {
+		q.ranges, q.head, q.total = q.ranges[:0], 0, 0
 		return
 	}
-	if q.head > 32 && q.head > len(q.layers)/2 {
-		q.layers = q.layers[:copy(q.layers, q.layers[q.head:])]
+	if q.head > 32 && q.head > len(q.ranges)/2 {
+		q.ranges = q.ranges[:copy(q.ranges, q.ranges[q.head:])]
 		q.head = 0
 	}
 }
 
-// withdraw removes the records of a partition, to which the share of those belongs that
-// are of all partitions, and appends them to out.
-func (q *queue) withdraw(partition int32, share float64, out []layer) []layer {
-	kept := q.layers[:0]
+// removePartition removes the records of a partition from the queue and appends them to out. share
+// is the partition's fraction of each allPartitions range.
+func (q *recordQueue) removePartition(partition int32, share float64, out []recordRange) []recordRange {
+	kept := q.ranges[:0]
 	q.total = 0
-	for _, l := range q.layers[q.head:] {
+	for _, l := range q.ranges[q.head:] {
 		taken := l
 		switch l.partition {
 		case partition:
-			l.amount = 0
-		case every:
-			taken.amount *= share
-			l.amount -= taken.amount
+			l.count = 0
+		case allPartitions:
+			taken.count *= share
+			l.count -= taken.count
 		default:
-			taken.amount = 0
+			taken.count = 0
 		}
-		if taken.amount > 0 {
+		if taken.count > 0 {
 			taken.partition = partition
 			out = append(out, taken)
 		}
-		if l.amount > 0 {
+		if l.count > 0 {
 			kept = append(kept, l)
-			q.total += l.amount
+			q.total += l.count
 		}
 	}
-	q.layers, q.head = kept, 0
+	q.ranges, q.head = kept, 0
 	return out
 }
 
-// oldest is when the record was generated that waits longest; now where none does.
-func (q *queue) oldest(now sim.Time) sim.Time { return oldest(q.layers[q.head:], now) }
+// oldestTimestamp returns the creation time of the oldest record in the queue, or now if the queue
+// is empty.
+func (q *recordQueue) oldestTimestamp(now sim.Time) sim.Time {
+	return oldestTimestamp(q.ranges[q.head:], now)
+}
 
-// oldest is the same of some layers.
-func oldest(layers []layer, now sim.Time) sim.Time {
-	for i := range layers {
-		if layers[i].amount > smallest {
-			now = min(now, layers[i].from)
+// oldestTimestamp returns the creation time of the oldest record in the ranges, or now if they are
+// empty.
+func oldestTimestamp(ranges []recordRange, now sim.Time) sim.Time {
+	for i := range ranges {
+		if ranges[i].count > epsilon {
+			now = min(now, ranges[i].from)
 		}
 	}
 	return now
 }
 
-// spread adds times to a sketch that lie evenly between two, for so many records.
-func spread(s *stats.Sketch, from, to time.Duration, records float64) {
+// addUniform adds values that are uniformly distributed between from and to to a sketch, with a
+// total weight of records.
+func addUniform(s *stats.Sketch, from, to time.Duration, records float64) {
 	points := 8.0
-	if near := from / 64; to-from < near && from-to < near { // a sketch hardly tells them apart
+	if near := from / 64; to-from < near && from-to < near { // the sketch can hardly distinguish such close values
 		points = 1
 	}
 	for i := 0.0; i < points; i++ {
 		at := from + time.Duration((i+0.5)/points*float64(to-from))
-		// Rounded so that the parts add up to the whole.
+		// Round the running total so that the weights add up to records.
 		n := uint64(records*(i+1)/points+0.5) - uint64(records*i/points+0.5)
 		if n > 0 {
 			s.Add(int64(max(at, 0)), n)

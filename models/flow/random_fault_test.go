@@ -12,10 +12,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestRandomFaultsAreFaults: a day in which brokers and members fail at random is the day in which
-// somebody has written down the same faults.
-func TestRandomFaultsAreFaults(t *testing.T) {
-	effort.Slow(t)
+// TestRandomFaultsMatchEquivalentExplicitFaults checks that a run with random broker and member
+// faults gives the same results as a scenario that lists those faults explicitly.
+func TestRandomFaultsMatchEquivalentExplicitFaults(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, problems := scenarios.Parse("day.yaml", []byte(`scenario: unlucky
 duration: 24 h
@@ -33,36 +33,37 @@ faults:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if lacking := spec.UnsupportedBy(scenario.FlowPlane); len(lacking) > 0 {
-		t.Fatal(lacking)
+	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
+		t.Fatal(unsupported)
 	}
-	const number = 2 // in which brokers crash seven times
-	market := impact.NewMarket(spec, impact.Options{Incidents: 4, Workers: 1})
-	drawn, err := New(spec).NewRunner(market).Run(t.Context(), number)
+	const number = 2 // brokers crash seven times in this replication
+	sampler := impact.NewSampler(spec, impact.Options{SampleCount: 4, Workers: 1})
+	drawn, err := New(spec).NewRunner(sampler).Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
-	written, err := New(failures.Of(spec, rng.Derive(spec.Seed, number))).NewRunner(market).Run(t.Context(), number)
+	explicit, err := New(failures.Draw(spec, rng.DeriveSeed(spec.Seed, number))).NewRunner(sampler).Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"produce.stall", "elections.clean", "leaderless.time", "under_replicated.time", "rebalances", "lag.time"} {
-		a, b := valueOf(t, drawn, name), valueOf(t, written, name)
+		a, b := metricValue(t, drawn, name), metricValue(t, explicit, name)
 		if a != b || a == 0 {
 			t.Errorf("%s: %g at random, %g as written; want the same, and not 0", name, a, b)
 		}
 	}
 }
 
-// TestADayLosesNoMoreThanItsIncidentsCan: of each producer, whatever it has for acks, however many copies its topic has.
-func TestADayLosesNoMoreThanItsIncidentsCan(t *testing.T) {
-	effort.Slow(t)
+// TestAckedLossStaysWithinBound checks the loss bound of each producer, for different acks settings
+// and replication factors.
+func TestAckedLossStaysWithinBound(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, fault := range []string{
 		"{at: 4 h, kind: rolling_restart, pause: 1 min}",
 		"{process: exponential, mtbf: 15 h, each: broker, kind: machine_loss, duration: 20 min}",
 	} {
-		day := runDay(t, `scenario: unlucky
+		run := runScenario(t, `scenario: unlucky
 duration: 24 h
 cluster: {brokers: 3, controllers: 3, racks: 3, hardware: i3en.2xlarge}
 topics:
@@ -74,16 +75,17 @@ producers:
   - {name: lone, topic: alone, instances: 4, rate: 100/s, record_size: 1 KB, client: java, config: {acks: all}}
 faults: [`+fault+"]\n")
 		for _, name := range []string{"quick", "safe", "lone"} {
-			lost, most := valueOf(t, day, "records.lost.acked{producer="+name+"}"), valueOf(t, day, "loss.bound.acked{producer="+name+"}")
-			if lost > most || (most > 0) == (name == "safe") {
-				t.Errorf("%s: %s loses %g acknowledged records, of %g at most", fault, name, lost, most)
+			lost, bound := metricValue(t, run, "records.lost.acked{producer="+name+"}"), metricValue(t, run, "loss.bound.acked{producer="+name+"}")
+			if lost > bound || (bound > 0) == (name == "safe") {
+				t.Errorf("%s: %s loses %g acknowledged records, of %g at most", fault, name, lost, bound)
 			}
 		}
 	}
 }
 
-// TestADayHasNoControllersToLose: the loss of one is refused, and not taken for that of all brokers.
-func TestADayHasNoControllersToLose(t *testing.T) {
+// TestControllerFaultsAreUnsupported checks that a fault on a controller is rejected rather than
+// applied to all brokers.
+func TestControllerFaultsAreUnsupported(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: quorum
 duration: 24 h
@@ -98,7 +100,7 @@ faults:
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if what, _ := Lacks(spec); (what == "") != want {
+		if what, _ := FindUnsupported(spec); (what == "") != want {
 			t.Errorf("%s: a day lacks %q", target, what)
 		}
 	}

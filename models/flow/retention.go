@@ -9,99 +9,101 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A logStart is where the log of a topic's partitions begins, as far as a group that reads
-// it is behind. Partitions with as many records have logs alike; where keys make them
-// differ, the mean partition stands for them.
+// A logStart tracks the start of a topic's logs while a group lags. All partitions are represented
+// by the mean partition, even if keys make their sizes differ.
 type logStart struct {
-	config *scenario.TopicConfig
-	checks time.Duration // between two looks at old segments
-	phase  sim.Time      // since the last look when the day begins: brokers look from their own starts on
-	begins sim.Time      // everything that was generated before is deleted
+	config        *scenario.TopicConfig
+	checkInterval time.Duration // log.retention.check.interval.ms
+	checkPhase    sim.Time      // time since the last check at the start of the run
+	start         sim.Time      // all records created earlier have been deleted
 }
 
-// newLogs are the logs of the group's topics, which begin with the day.
-func (g *readers) newLogs(spec *scenario.Spec, seed uint64) []logStart {
+// newLogStarts returns the log start of each of the group's topics. Each gets a random check phase,
+// because brokers schedule retention checks from their own start time.
+func (g *consumerGroup) newLogStarts(spec *scenario.Spec, seed uint64) []logStart {
 	logs := make([]logStart, 0, len(g.spec.Topics))
 	checks := spec.Clusters[g.spec.Cluster].Config.RetentionCheckInterval
 	for _, t := range g.spec.Topics {
-		draws := rng.New(seed, "topic/"+spec.Topics[t].Name, "looks at old segments")
-		logs = append(logs, logStart{config: &spec.Topics[t].Config, checks: checks, phase: sim.Time(draws.UniformDuration(0, checks))})
+		random := rng.New(seed, "topic/"+spec.Topics[t].Name, "looks at old segments")
+		logs = append(logs, logStart{config: &spec.Topics[t].Config, checkInterval: checks, checkPhase: sim.Time(random.UniformDuration(0, checks))})
 	}
 	return logs
 }
 
-// nextLook is when brokers look for old segments again.
-func (l *logStart) nextLook(now sim.Time) sim.Time {
-	return now.Add(l.checks - (now+l.phase).Sub(0)%l.checks)
+// nextRetentionCheck returns the time of the brokers' next retention check.
+func (l *logStart) nextRetentionCheck(now sim.Time) sim.Time {
+	return now.Add(l.checkInterval - (now+l.checkPhase).Sub(0)%l.checkInterval)
 }
 
-// retain deletes old segments between two times, as brokers do at intervals, where somebody
-// has not read them yet (UnifiedLog.deleteOldSegments).
-func (g *readers) retain(from, to sim.Time) {
-	for topic := range g.logs {
-		l := &g.logs[topic]
-		if (from+l.phase)/sim.Time(l.checks) == (to+l.phase)/sim.Time(l.checks) {
+// applyRetention deletes old segments that the group has not read, if a retention check falls
+// between the two times (UnifiedLog.deleteOldSegments).
+func (g *consumerGroup) applyRetention(from, to sim.Time) {
+	for topic := range g.logStarts {
+		l := &g.logStarts[topic]
+		if (from+l.checkPhase)/sim.Time(l.checkInterval) == (to+l.checkPhase)/sim.Time(l.checkInterval) {
 			continue
 		}
-		oldest := g.now.Add(-g.age())
-		if oldest >= to { // nothing waits
+		oldest := g.now.Add(-g.lagAge())
+		if oldest >= to { // the group has no backlog
 			continue
 		}
 		for {
-			end := g.segmentEnd(topic, l.begins, to)
-			large := l.config.RetentionBytes != scenario.Unbounded && g.bytes(topic, end, to) >= float64(l.config.RetentionBytes)
-			if !large && !g.expired(topic, l.begins, end, to) {
+			end := g.segmentEnd(topic, l.start, to)
+			overSizeLimit := l.config.RetentionBytes != scenario.Unbounded && g.meanPartitionBytes(topic, end, to) >= float64(l.config.RetentionBytes)
+			if !overSizeLimit && !g.isSegmentExpired(topic, l.start, end, to) {
 				break
 			}
-			if l.begins = end; end >= to {
+			if l.start = end; end >= to {
 				break
 			}
 		}
-		if l.begins > oldest {
-			g.deleteBefore(topic, l.begins)
+		if l.start > oldest {
+			g.deleteBefore(topic, l.start)
 		}
 	}
 }
 
-// expired reports whether all of a segment is older than retention.ms. The active one is once
-// nothing has come for so long (UnifiedLog.deletableSegments), unless it waits to be written.
-func (g *readers) expired(topic int, begins, end, now sim.Time) bool {
-	limit := g.logs[topic].config.RetentionTime
+// isSegmentExpired reports whether all records of a segment are older than retention.ms. The active
+// segment expires once nothing has arrived for that long (UnifiedLog.deletableSegments), unless
+// records are still waiting to be written.
+func (g *consumerGroup) isSegmentExpired(topic int, start, end, now sim.Time) bool {
+	limit := g.logStarts[topic].config.RetentionTime
 	switch {
 	case limit == scenario.Forever:
 		return false
 	case end < now:
 		return now.Sub(end) > limit
 	}
-	return now.Sub(begins) > limit && g.bytes(topic, now.Add(-limit), now) < 1 &&
-		!slices.ContainsFunc(g.shut, func(p int32) bool { return g.parts[p].topic == topic && g.parts[p].hidden > now })
+	return now.Sub(start) > limit && g.meanPartitionBytes(topic, now.Add(-limit), now) < 1 &&
+		!slices.ContainsFunc(g.blockedPartitions, func(p int32) bool { return g.partitions[p].topic == topic && g.partitions[p].hiddenUntil > now })
 }
 
-// bytes is what a partition of a topic gets between two times, on average.
-func (g *readers) bytes(topic int, from, to sim.Time) float64 {
+// meanPartitionBytes returns the mean number of bytes written to a partition of a topic between two
+// times.
+func (g *consumerGroup) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.topic == topic {
-			sum += s.stream.records(from, to) * float64(s.size) / float64(s.partitions)
+			sum += s.stream.records(from, to) * float64(s.recordBytes) / float64(s.partitions)
 		}
 	}
 	return sum
 }
 
-// segmentEnd is when a segment that begins at a time ends: when it is full or old enough
-// (LogSegment.shouldRoll); not before now, if it is the active one.
-func (g *readers) segmentEnd(topic int, begins, now sim.Time) sim.Time {
-	config := g.logs[topic].config
+// segmentEnd returns when a segment that begins at start rolls because of its size or age
+// (LogSegment.shouldRoll). It returns now for the active segment.
+func (g *consumerGroup) segmentEnd(topic int, start, now sim.Time) sim.Time {
+	config := g.logStarts[topic].config
 	latest := now
-	if config.SegmentTime < now.Sub(begins) {
-		latest = begins.Add(config.SegmentTime)
+	if config.SegmentTime < now.Sub(start) {
+		latest = start.Add(config.SegmentTime)
 	}
-	if g.bytes(topic, begins, latest) <= float64(config.SegmentBytes) {
+	if g.meanPartitionBytes(topic, start, latest) <= float64(config.SegmentBytes) {
 		return latest
 	}
-	low, high := begins, latest
+	low, high := start, latest
 	for high.Sub(low) > time.Millisecond {
-		if middle := low + (high-low)/2; g.bytes(topic, begins, middle) < float64(config.SegmentBytes) {
+		if middle := low + (high-low)/2; g.meanPartitionBytes(topic, start, middle) < float64(config.SegmentBytes) {
 			low = middle
 		} else {
 			high = middle
@@ -110,70 +112,72 @@ func (g *readers) segmentEnd(topic int, begins, now sim.Time) sim.Time {
 	return high
 }
 
-// deleteBefore takes away what a topic's readers had still to read. They go on behind it, or
-// behind all that is there: a Java client with auto.offset.reset=latest (kafka.md B.3, position lost).
-func (g *readers) deleteBefore(topic int, begins sim.Time) {
-	jumps := g.spec.Client == scenario.Java && !g.spec.Config.ResetEarliest
-	g.apart = true
-	for _, i := range g.busy {
+// deleteBefore removes a topic's unread records that were created before start. Consumers continue
+// at the new log start, except that a Java client with auto.offset.reset=latest skips to the log
+// end (kafka.md B.3, position lost).
+func (g *consumerGroup) deleteBefore(topic int, start sim.Time) {
+	resetToLatest := g.spec.Client == scenario.Java && !g.spec.Config.ResetEarliest
+	g.hasDiverged = true
+	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		q := &m.queue
-		kept := q.layers[:0]
+		kept := q.ranges[:0]
 		before := q.total
-		for _, l := range q.layers[q.head:] {
-			if l = g.cutBefore(topic, begins, l, m); l.amount > 0 {
+		for _, l := range q.ranges[q.head:] {
+			if l = g.trimRange(topic, start, l, m); l.count > 0 {
 				kept = append(kept, l)
 			}
 		}
-		q.restore(kept)
-		if jumps && q.total < before {
-			for k := range q.layers {
-				g.end(&q.layers[k], m, topic, passOver)
-				q.layers[k].amount *= 1 - g.partOf(&q.layers[k], m, topic)
+		q.setRanges(kept)
+		if resetToLatest && q.total < before {
+			for k := range q.ranges {
+				g.attributeRange(&q.ranges[k], m, topic, countAsSkipped)
+				q.ranges[k].count *= 1 - g.topicFraction(&q.ranges[k], m, topic)
 			}
-			q.restore(q.layers)
+			q.setRanges(q.ranges)
 		}
 	}
-	for _, p := range g.shut {
-		if g.parts[p].topic == topic {
-			g.deleteUnread(p, topic, begins, jumps)
+	for _, p := range g.blockedPartitions {
+		if g.partitions[p].topic == topic {
+			g.deleteFromBlockedPartition(p, topic, start, resetToLatest)
 		}
 	}
 }
 
-// deleteUnread does so in a partition that nobody reads now.
-func (g *readers) deleteUnread(p int32, topic int, begins sim.Time, jumps bool) {
-	x := &g.parts[p]
-	for k := range x.left {
-		x.jumps = x.jumps || jumps && x.left[k].from < begins
-		x.left[k] = g.cutBefore(topic, begins, x.left[k], nil)
+// deleteFromBlockedPartition removes the unread records of a blocked partition that were created
+// before start.
+func (g *consumerGroup) deleteFromBlockedPartition(p int32, topic int, start sim.Time, resetToLatest bool) {
+	x := &g.partitions[p]
+	for k := range x.backlog {
+		x.resetsToLatest = x.resetsToLatest || resetToLatest && x.backlog[k].from < start
+		x.backlog[k] = g.trimRange(topic, start, x.backlog[k], nil)
 	}
-	if x.since < begins {
-		x.jumps = x.jumps || jumps
-		gone := layer{amount: g.waits(p, begins), from: x.since, to: begins, partition: p}
-		g.end(&gone, nil, topic, deleteOld)
-		x.since = begins
+	if x.blockedSince < start {
+		x.resetsToLatest = x.resetsToLatest || resetToLatest
+		gone := recordRange{count: g.arrivedWhileBlocked(p, start), from: x.blockedSince, to: start, partition: p}
+		g.attributeRange(&gone, nil, topic, countAsDeleted)
+		x.blockedSince = start
 	}
 }
 
-// cutBefore is what is left of a layer when what a topic brought to it before a time is
-// deleted.
-func (g *readers) cutBefore(topic int, begins sim.Time, l layer, m *reader) layer {
-	if l.from >= begins || l.amount <= 0 {
+// trimRange counts a topic's records that were created before start as deleted, and returns the
+// rest of the range.
+func (g *consumerGroup) trimRange(topic int, start sim.Time, l recordRange, m *consumer) recordRange {
+	if l.from >= start || l.count <= 0 {
 		return l
 	}
-	old, rest := l, layer{}
-	if l.to > begins {
-		old, rest = l.cut(l.amount * float64(begins.Sub(l.from)) / float64(l.to.Sub(l.from)))
+	old, rest := l, recordRange{}
+	if l.to > start {
+		old, rest = l.split(l.count * float64(start.Sub(l.from)) / float64(l.to.Sub(l.from)))
 	}
-	part := g.partOf(&l, m, topic)
+	part := g.topicFraction(&l, m, topic)
 	if part == 0 {
 		return l
 	}
-	old.amount *= part
-	g.end(&old, m, topic, deleteOld)
-	if part < 1 { // records of other topics stay
-		l.amount -= old.amount
+	old.count *= part
+	g.attributeRange(&old, m, topic, countAsDeleted)
+	if part < 1 { // records of other topics remain
+		l.count -= old.count
 		return l
 	}
 	return rest

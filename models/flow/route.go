@@ -7,43 +7,45 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A leg is for how long a producer's records for one of its topics go to which.
-type leg struct {
+// A routePeriod is a period in which a producer's records for one topic go to a particular
+// destination topic.
+type routePeriod struct {
 	span
 	topic int
 }
 
-// legsOf are the legs of a topic's records while clusters are evacuated.
-func legsOf(spec *scenario.Spec, producer, topic int) []leg {
-	cuts := []sim.Time{0, sim.Time(spec.Duration)}
+// routePeriodsOf returns where a producer's records for a topic go over time, taking cluster
+// evacuations into account.
+func routePeriodsOf(spec *scenario.Spec, producer, topic int) []routePeriod {
+	boundaries := []sim.Time{0, sim.Time(spec.Duration)}
 	for i := range spec.Faults {
 		if f := &spec.Faults[i]; f.Kind == scenario.Evacuation {
-			cuts = append(cuts, min(sim.Time(f.At), cuts[1]), min(sim.Time(f.At).Add(f.Duration), cuts[1]))
+			boundaries = append(boundaries, min(sim.Time(f.At), boundaries[1]), min(sim.Time(f.At).Add(f.Duration), boundaries[1]))
 		}
 	}
-	slices.Sort(cuts)
-	cuts = slices.Compact(cuts)
-	var legs []leg
-	for i := 1; i < len(cuts); i++ {
-		to := goesTo(spec, &spec.Producers[producer], topic, cuts[i-1])
-		if n := len(legs); n > 0 && legs[n-1].topic == to {
-			legs[n-1].to = cuts[i]
+	slices.Sort(boundaries)
+	boundaries = slices.Compact(boundaries)
+	var periods []routePeriod
+	for i := 1; i < len(boundaries); i++ {
+		to := destinationTopic(spec, &spec.Producers[producer], topic, boundaries[i-1])
+		if n := len(periods); n > 0 && periods[n-1].topic == to {
+			periods[n-1].to = boundaries[i]
 			continue
 		}
-		legs = append(legs, leg{span{cuts[i-1], cuts[i]}, to})
+		periods = append(periods, routePeriod{span{boundaries[i-1], boundaries[i]}, to})
 	}
-	return legs
+	return periods
 }
 
-// goesTo is the topic that a producer's records go to at a time. Where a refuge is evacuated
-// too, they go on from there.
-func goesTo(spec *scenario.Spec, p *scenario.Producer, topic int, at sim.Time) int {
+// destinationTopic returns the topic that receives a producer's records for topic at the given
+// time. If the destination of an evacuation is itself evacuated, the records are redirected again.
+func destinationTopic(spec *scenario.Spec, p *scenario.Producer, topic int, at sim.Time) int {
 	for range spec.Clusters {
 		next := -1
 		for i := range spec.Faults {
 			f := &spec.Faults[i]
 			if f.Kind == scenario.Evacuation && f.Target.Cluster == spec.Topics[topic].Cluster && sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) {
-				next = spec.Refuge(p, topic, f.To)
+				next = spec.EvacuationTopic(p, topic, f.To)
 			}
 		}
 		if next < 0 {
@@ -54,29 +56,29 @@ func goesTo(spec *scenario.Spec, p *scenario.Producer, topic int, at sim.Time) i
 	return topic
 }
 
-// addStreams adds what a producer writes to one of its topics, and to those that take its
-// place for a while.
+// addStreams adds a producer's stream to one of its topics, and streams to any evacuation or
+// standby topics that temporarily replace it.
 func (p *plan) addStreams(producer, topic int, part float64) {
 	config := &p.spec.Producers[producer]
-	legs := legsOf(p.spec, producer, topic)
-	others := make([]int, 0, len(legs))
-	for _, l := range legs {
+	periods := routePeriodsOf(p.spec, producer, topic)
+	others := make([]int, 0, len(periods))
+	for _, l := range periods {
 		others = append(others, l.topic)
 	}
 	if config.Standby != nil {
 		others = append(others, config.Standby.Topic)
 	}
-	home := len(p.streams)
+	primary := len(p.streams)
 	for _, t := range append([]int{topic}, others...) {
-		if slices.ContainsFunc(p.streams[home:], func(s stream) bool { return s.topic == t }) {
+		if slices.ContainsFunc(p.streams[primary:], func(s stream) bool { return s.topic == t }) {
 			continue
 		}
-		s := p.newStream(producer, t, part, p.writers[producer].curve)
-		s.home, s.writer = home, p.writerOf(producer, p.spec.Topics[t].Cluster)
-		if s.moves = config.Standby != nil || len(legs) > 1 || t != topic; s.moves {
-			for _, l := range legs {
+		s := p.newStream(producer, t, part, p.producers[producer].curve)
+		s.source, s.client = primary, p.clientIndexFor(producer, p.spec.Topics[t].Cluster)
+		if s.isRerouted = config.Standby != nil || len(periods) > 1 || t != topic; s.isRerouted {
+			for _, l := range periods {
 				if l.topic == t {
-					s.when = append(s.when, l.span)
+					s.activeSpans = append(s.activeSpans, l.span)
 				}
 			}
 		}
@@ -84,125 +86,126 @@ func (p *plan) addStreams(producer, topic int, part float64) {
 	}
 }
 
-// writerOf is the client with which a producer writes to a cluster: it has one for each.
-func (p *plan) writerOf(producer, cluster int) int {
+// clientIndexFor returns the index in p.producers of the client with which a producer writes to a
+// cluster, and adds the client if necessary. A producer has one client per cluster.
+func (p *plan) clientIndexFor(producer, cluster int) int {
 	own := p.spec.Topics[p.spec.Producers[producer].Topic].Cluster
 	if cluster == own {
 		return producer
 	}
-	for i := len(p.spec.Producers); i < len(p.writers); i++ {
-		if w := &p.writers[i]; w.producer == producer && w.cluster == cluster {
+	for i := len(p.spec.Producers); i < len(p.producers); i++ {
+		if w := &p.producers[i]; w.producer == producer && w.cluster == cluster {
 			return i
 		}
 	}
-	p.writers = append(p.writers, writer{spec: &p.spec.Producers[producer], producer: producer, cluster: cluster, curve: p.writers[producer].curve})
-	return len(p.writers) - 1
+	p.producers = append(p.producers, producerState{spec: &p.spec.Producers[producer], producer: producer, cluster: cluster, curve: p.producers[producer].curve})
+	return len(p.producers) - 1
 }
 
-// turn sends what producers write to their standbys while their own clusters acknowledge
-// nothing. It reports whether one turns.
-func (d *day) turn() bool {
-	turned := false
-	loadEnds, _ := d.ends()
+// failOverToStandbys redirects producers to their standby topics while their primary clusters
+// acknowledge nothing. It reports whether any producer fails over.
+func (d *simulation) failOverToStandbys() bool {
+	failedOver := false
+	loadEnds, _ := d.endTimes()
 	for i := range d.spec.Producers {
 		standby := d.spec.Producers[i].Standby
 		if standby == nil {
 			continue
 		}
-		turns := d.writers[i].turns(standby, loadEnds)
-		if len(turns) == 0 {
+		standbyPeriods := d.producers[i].standbyPeriods(standby, loadEnds)
+		if len(standbyPeriods) == 0 {
 			continue
 		}
-		turned = true
+		failedOver = true
 		for k := range d.streams {
-			if s := &d.streams[k]; s.producer == i && s.router == nobody && s.home != k && s.topic == standby.Topic {
-				own := &d.streams[s.home]
-				moved := common(own.when, turns)
-				s.when, own.when = merged(slices.Concat(s.when, moved)), without(own.when, moved)
+			if s := &d.streams[k]; s.producer == i && s.forwarder == noIndex && s.source != k && s.topic == standby.Topic {
+				own := &d.streams[s.source]
+				moved := intersectSpans(own.activeSpans, standbyPeriods)
+				s.activeSpans, own.activeSpans = unionSpans(slices.Concat(s.activeSpans, moved)), subtractSpans(own.activeSpans, moved)
 			}
 		}
 	}
-	return turned
+	return failedOver
 }
 
-// An unanswered is a share of a stream whose records had no answer for a while.
-type unanswered struct {
+// A streamStall is a period in which a share of a stream's records is not acknowledged.
+type streamStall struct {
 	span
-	until  sim.Time // new records joined those that wait
-	stream int
-	share  float64
+	arrivalsEnd sim.Time // new records join the stalled ones until this time
+	stream      int
+	share       float64
 }
 
-// answer says what became of the records that had no answer at first.
-func (d *day) answer() {
-	d.letWait()
-	if d.turn() {
-		d.letWait()
+// resolveStalls computes whether stalled records are eventually acknowledged, dropped or expired.
+func (d *simulation) resolveStalls() {
+	d.assignStallsToProducers()
+	if d.failOverToStandbys() {
+		d.assignStallsToProducers()
 	}
-	d.standStill()
-	loadEnds, last := d.ends()
-	for i := range d.writers {
-		d.writers[i].settle(loadEnds, last)
-		d.writers[i].records.LostBuffer = d.dropped(i)
-		d.writers[i].addHoldup()
+	d.recordReroutedStalls()
+	loadEnds, last := d.endTimes()
+	for i := range d.producers {
+		d.producers[i].resolveStalls(loadEnds, last)
+		d.producers[i].records.LostBuffer = d.droppedRecords(i)
+		d.producers[i].addThrottleEffects()
 	}
 	for i := range d.streams {
-		if s := &d.streams[i]; s.writer == nobody {
-			s.follow(&d.streams[s.home])
+		if s := &d.streams[i]; s.client == noIndex {
+			s.copyTimingFrom(&d.streams[s.source])
 		} else {
-			s.holes = d.writers[s.writer].holes
+			s.dropSpans = d.producers[s.client].dropSpans
 		}
 	}
-	own := len(d.spec.Producers)
-	for i := range d.writers[own:] {
-		d.writers[d.writers[own+i].producer].add(&d.writers[own+i])
+	producerCount := len(d.spec.Producers)
+	for i := range d.producers[producerCount:] {
+		d.producers[d.producers[producerCount+i].producer].merge(&d.producers[producerCount+i])
 	}
-	d.writers = d.writers[:own]
+	d.producers = d.producers[:producerCount]
 }
 
-// letWait shares what has no answer among those who write it.
-func (d *day) letWait() {
-	for i := range d.writers {
-		d.writers[i].waits = nil
+// assignStallsToProducers gives each stream stall to the producer client that writes the stream.
+func (d *simulation) assignStallsToProducers() {
+	for i := range d.producers {
+		d.producers[i].stalls = nil
 	}
-	for _, x := range d.waits {
+	for _, x := range d.stalls {
 		s := &d.streams[x.stream]
-		w := &d.writers[s.writer]
-		if !s.moves {
-			w.addWait(wait{x.span, x.until, s.part * x.share})
+		w := &d.producers[s.client]
+		if !s.isRerouted {
+			w.addStall(writeStall{x.span, x.arrivalsEnd, s.fraction * x.share})
 			continue
 		}
-		for _, y := range common([]span{{x.from, x.until}}, s.when) { // what comes then waits to the end
-			w.addWait(wait{span{y.from, x.to}, y.to, s.part * x.share})
+		for _, y := range intersectSpans([]span{{x.from, x.arrivalsEnd}}, s.activeSpans) { // records offered in this period wait until the stall ends
+			w.addStall(writeStall{span{y.from, x.to}, y.to, s.fraction * x.share})
 		}
 	}
 }
 
-// dropped is how many records a writer has no room for.
-func (d *day) dropped(writer int) int64 {
-	w, sum := &d.writers[writer], int64(0)
-	for _, h := range w.holes {
+// droppedRecords returns how many records a producer client drops because its buffer is full.
+func (d *simulation) droppedRecords(client int) int64 {
+	w, sum := &d.producers[client], int64(0)
+	for _, h := range w.dropSpans {
 		n, moved := 0.0, false
 		for i := range d.streams {
-			if s := &d.streams[i]; s.writer == writer {
-				n, moved = n+s.part*s.offered(h.from, h.to), moved || s.moves
+			if s := &d.streams[i]; s.client == client {
+				n, moved = n+s.fraction*s.offered(h.from, h.to), moved || s.isRerouted
 			}
 		}
 		if !moved {
 			n = w.offered(h.from, h.to)
 		}
-		sum += whole(n)
+		sum += roundToInt(n)
 	}
 	return sum
 }
 
-// add takes what a producer's clients for another cluster did into those for its own.
-func (w *writer) add(other *writer) {
+// merge adds the results of the same producer's client for another cluster to w.
+func (w *producerState) merge(other *producerState) {
 	w.records.LostBuffer += other.records.LostBuffer
 	w.records.LostExpired += other.records.LostExpired
 	w.records.InFlight += other.records.InFlight
 	w.latency.Merge(&other.latency)
-	w.late += other.late
-	w.waits = append(w.waits, other.waits...)
-	w.holes = append(w.holes, other.holes...)
+	w.delayedRecords += other.delayedRecords
+	w.stalls = append(w.stalls, other.stalls...)
+	w.dropSpans = append(w.dropSpans, other.dropSpans...)
 }

@@ -13,120 +13,122 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A Runner runs replications. All runners of a scenario share a market.
+// A Runner runs replications of a Model. All runners of a scenario share one incident sampler.
 type Runner struct {
-	plane   *Plane
-	market  *impact.Market
-	scraper *scraper // nil: nobody scrapes
+	model   *Model
+	sampler *impact.Sampler
+	scraper *scraper // nil if metrics are not scraped
 }
 
-// NewRunner returns a runner of p's scenario.
-func (p *Plane) NewRunner(market *impact.Market) *Runner { return &Runner{plane: p, market: market} }
+// NewRunner returns a runner for the model's scenario.
+func (p *Model) NewRunner(sampler *impact.Sampler) *Runner {
+	return &Runner{model: p, sampler: sampler}
+}
 
-// Run runs replication number (from 0) to its end. It returns ctx's error if that ends
-// first, and says in words where the truth model has no price for a fault.
+// Run runs replication number (from 0) to its end. It returns an error if ctx is canceled or if the
+// impact of a fault cannot be sampled from the batch model.
 func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error) {
-	d, err := r.live(ctx, number, 0)
+	d, err := r.simulate(ctx, number, 0)
 	if err != nil {
 		return result.Replication{}, err
 	}
-	if err := d.usual(); err != nil {
+	if err := d.addBaselines(); err != nil {
 		return result.Replication{}, err
 	}
-	watches := d.watches()
-	lines := d.lines(watches)
-	sheet := d.sheet()
-	d.brokers(sheet, watches)
-	d.scraper.finish(d, watches)
-	out := result.Replication{Index: number, Observations: sheet.Observations(), Series: lines, Warnings: append(d.warnings, sheet.Undrained()...), Decisions: d.decisions()}
-	out.Warnings = append(out.Warnings, result.Stuck(out.Decisions, d.spec.Duration+d.spec.Drain)...)
-	if err := result.Conserved(out); err != nil {
+	intervals := d.steadyIntervals()
+	series := d.timeSeries(intervals)
+	sheet := d.buildSheet()
+	d.fillBrokerLoad(sheet, intervals)
+	d.scraper.finish(d, intervals)
+	out := result.Replication{Index: number, Observations: sheet.Observations(), Series: series, Warnings: append(d.warnings, sheet.UnfinishedWarnings()...), Decisions: d.scalingDecisions()}
+	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, d.spec.Duration+d.spec.Drain)...)
+	if err := result.CheckConservation(out); err != nil {
 		return out, bug.Errorf("%v", err)
 	}
 	return out, nil
 }
 
-// live lets the faults of a replication happen, and its groups read what there is.
-func (r *Runner) live(ctx context.Context, number, turn int) (*day, error) {
-	d := r.plane.plan.newDay(ctx, r.market, rng.Derive(r.plane.plan.spec.Seed, uint64(number)))
-	d.price, d.scraper = turn, r.scraper
-	d.scraper.begin(d)
-	if err := d.breakBrokers(); err != nil {
+// simulate runs the broker faults, the services and the consumer groups of one replication.
+func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, error) {
+	d := r.model.plan.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.plan.spec.Seed, uint64(number)))
+	d.forcedSample, d.scraper = turn, r.scraper
+	d.scraper.start(d)
+	if err := d.simulateBrokerFaults(); err != nil {
 		return nil, err
 	}
 	if d.services != nil {
 		var err error
-		if d, err = d.serve(&r.plane.plan, turn); err != nil {
+		if d, err = d.simulateServices(&r.model.plan, turn); err != nil {
 			return nil, err
 		}
-		d.warnings = append(d.warnings, d.backlogs()...)
+		d.warnings = append(d.warnings, d.serviceBacklogWarnings()...)
 	}
-	for _, turn := range d.turns {
-		groups := make([]*readers, len(turn))
+	for _, turn := range d.groupBatches {
+		groups := make([]*consumerGroup, len(turn))
 		for k, i := range turn {
-			if err := d.prepare(i); err != nil {
+			if err := d.prepareGroup(i); err != nil {
 				return nil, err
 			}
 			groups[k] = d.groups[i]
 		}
-		liveTogether(groups...)
+		runGroups(groups...)
 		for _, i := range turn {
-			d.surges = append(d.surges, d.groups[i].archive.surges...)
-			d.passOn(i)
+			d.extraLoads = append(d.extraLoads, d.groups[i].coldReads.extraLoads...)
+			d.updateForwardedStreams(i)
 		}
 	}
-	d.warnings = append(d.warnings, d.doubts...)
-	return d, d.evict()
+	d.warnings = append(d.warnings, d.quotaWarnings...)
+	return d, d.applyCacheEviction()
 }
 
-// prepare makes a group as its day begins, with all that is going to happen to it.
-func (d *day) prepare(i int) (err error) {
+// prepareGroup creates the initial state of group i and schedules all of its faults and outages.
+func (d *simulation) prepareGroup(i int) (err error) {
 	if err := d.ctx.Err(); err != nil {
 		return err
 	}
 	spec := d.spec
-	loadEnds, last := d.ends()
-	g := newReaders(spec, i, d.streams, d.links[spec.Groups[i].Cluster], d.seed)
-	g.seen.begin(d.plan, i)
-	g.seen.scraper = d.scraper.group(d, i, g)
-	g.archive, g.lodging = d.newArchive(spec.Groups[i].Cluster), lodging{d.nodes, i, d}
-	g.ration = ration{allowance: d.allowances[i], streams: d.streams}
+	loadEnds, last := d.endTimes()
+	g := newConsumerGroup(spec, i, d.streams, d.oneWayDelays[spec.Groups[i].Cluster], d.seed)
+	g.metrics.initialize(d.plan, i)
+	g.metrics.scraper = d.scraper.newGroupScraper(d, i, g)
+	g.coldReads, g.nodes = d.newColdReads(spec.Groups[i].Cluster), groupNodes{d.nodePools, i, d}
+	g.quota = consumerQuota{allowance: d.groupQuotas[i], streams: d.streams}
 	for k := range g.streams {
 		loadEnds = max(loadEnds, g.streams[k].curve.End())
 	}
-	if g.idle, err = d.idle(i); err != nil {
+	if g.idleProbability, err = d.idleProbability(i); err != nil {
 		return err
 	}
-	if err = d.callServices(i, g); err != nil {
+	if err = d.attachServiceLatency(i, g); err != nil {
 		return err
 	}
-	g.gather()
-	d.standStillWith(i)
-	slices.SortStableFunc(d.troubles[i], func(a, b trouble) int { return int(a.from - b.from) })
-	g.expectFaults(spec, i)
-	for _, x := range d.deserted {
+	g.formGroup()
+	d.applyForwardingBackpressure(i)
+	slices.SortStableFunc(d.readOutages[i], func(a, b readOutage) int { return int(a.from - b.from) })
+	g.scheduleFaults(spec, i)
+	for _, x := range d.clusterOutages {
 		if x.cluster == spec.Groups[i].Cluster {
-			g.expect(memberFault{at: x.from, what: brokersEnd, until: x.to})
+			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, until: x.to})
 		}
 	}
-	g.course, d.groups[i] = course{d.troubles[i], loadEnds, last}, g
+	g.timeline, d.groups[i] = groupTimeline{d.readOutages[i], loadEnds, last}, g
 	return nil
 }
 
-// decisions are what the groups' autoscalers have done.
-func (d *day) decisions() []result.Decision {
-	records := make([]autoscale.Record, len(d.groups))
+// scalingDecisions returns the decisions that the groups' autoscalers have made.
+func (d *simulation) scalingDecisions() []result.Decision {
+	records := make([]autoscale.History, len(d.groups))
 	for i, g := range d.groups {
-		if g.scaling != nil {
-			records[i] = g.scaling.record
+		if g.autoscaler != nil {
+			records[i] = g.autoscaler.record
 		}
 	}
-	return result.Decisions(d.spec, records)
+	return result.CollectDecisions(d.spec, records)
 }
 
-// begin prepares what a group's day will show.
-func (v *readersSeen) begin(p *plan, group int) {
+// initialize prepares the metrics of a group for a run.
+func (v *groupMetrics) initialize(p *plan, group int) {
 	topics := len(p.spec.Groups[group].Topics)
-	v.warm, v.step, v.each, v.times = sim.Time(p.spec.Warmup), p.grid.Step, p.places.LagByPartition(), 1
-	v.delivery, v.again = make([]stats.Sketch, topics), make([]float64, topics)
+	v.warmupEnd, v.step, v.lagByPartition, v.multiplicity = sim.Time(p.spec.Warmup), p.grid.Step, p.seriesLayout.LagByPartition(), 1
+	v.delivery, v.duplicates = make([]stats.Sketch, topics), make([]float64, topics)
 }

@@ -12,175 +12,182 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A history is all that happens to a partition in a day.
-type history struct {
-	*day
-	first   []kafka.BrokerID // its replicas
-	shifts  []shift
-	blows   []blow
-	reigns  []reign
-	session time.Duration // until controllers notice that a broker is silent
-	minISR  int
+// A partitionHistory holds all events that affect one partition during a run.
+type partitionHistory struct {
+	*simulation
+	initialReplicas []kafka.BrokerID // replicas at the start of the run
+	reassignments   []reassignment
+	impacts         []partitionImpact
+	interimLeaders  []interimLeader
+	sessionTimeout  time.Duration // time until the controller fences an unresponsive broker
+	minISR          int
 }
 
-func (s *scraper) partition(d *day, p int32, reigns []reign) scrape.Partition {
+func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []interimLeader) scrape.Partition {
 	t, number := d.cluster.topicOf(p)
 	topic := &d.spec.Topics[t]
-	var shifts []shift
-	for _, x := range d.cluster.shifts {
+	var reassignments []reassignment
+	for _, x := range d.cluster.reassignments {
 		if x.partition == p {
-			shifts = append(shifts, x)
+			reassignments = append(reassignments, x)
 		}
 	}
-	h := history{d, d.cluster.placed[p], shifts, s.blows[p], reigns, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
-	changes := h.changes()
-	count := func(of func(*blow) (float64, time.Duration)) scrape.Line {
-		return s.stepped(changes, func(at sim.Time) (total float64) {
-			for i := range h.blows {
-				if n, after := of(&h.blows[i]); h.blows[i].at.Add(after) <= at {
+	h := partitionHistory{d, d.cluster.replicas[p], reassignments, s.impacts[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
+	changes := h.changeTimes()
+	count := func(of func(*partitionImpact) (float64, time.Duration)) scrape.Line {
+		return s.stepLine(changes, func(at sim.Time) (total float64) {
+			for i := range h.impacts {
+				if n, after := of(&h.impacts[i]); h.impacts[i].at.Add(after) <= at {
 					total += math.Round(n)
 				}
 			}
 			return total
 		})
 	}
-	uncommitted, unappended := h.stalls(t)
+	uncommitted, unappended := h.stallSpans(t)
 	out := scrape.Partition{
-		Topic: t, Number: number, Leader: s.stepped(changes, h.leader), InSync: s.stepped(changes, h.inSync), Adding: s.stepped(changes, h.adding),
-		End: s.records(d, p, uncommitted), Appended: s.records(d, p, unappended),
-		Preferred: s.stepped(changes, func(at sim.Time) float64 { return float64(h.placed(at)[0] - 1) }),
-		Replicas:  s.stepped(changes, func(at sim.Time) float64 { return float64(len(h.placed(at))) }), MinISR: scrape.Flat(float64(h.minISR)),
-		Shrinks: count(func(b *blow) (float64, time.Duration) { return b.Shrinks, b.Shrunk }),
-		Expands: count(func(b *blow) (float64, time.Duration) { return b.Expands, b.Shrunk + b.UnderReplicated }),
-		Unclean: count(func(b *blow) (float64, time.Duration) { return b.Unclean, b.Leaderless }),
+		Topic: t, Number: number, Leader: s.stepLine(changes, h.leaderAt), ISRSize: s.stepLine(changes, h.isrSizeAt), AddingReplicas: s.stepLine(changes, h.addingReplicaCount),
+		HighWatermark: s.recordCountLine(d, p, uncommitted), Appended: s.recordCountLine(d, p, unappended),
+		PreferredLeader: s.stepLine(changes, func(at sim.Time) float64 { return float64(h.replicasAt(at)[0] - 1) }),
+		ReplicaCount:    s.stepLine(changes, func(at sim.Time) float64 { return float64(len(h.replicasAt(at))) }), MinISR: scrape.Constant(float64(h.minISR)),
+		ISRShrinks: count(func(b *partitionImpact) (float64, time.Duration) { return b.ISRShrinks, b.ISRShrinkDelay }),
+		ISRExpands: count(func(b *partitionImpact) (float64, time.Duration) {
+			return b.ISRExpands, b.ISRShrinkDelay + b.UnderReplicated
+		}),
+		UncleanElections: count(func(b *partitionImpact) (float64, time.Duration) { return b.UncleanElections, b.Leaderless }),
 	}
-	size, kept := scrape.RecordBytes(d.spec, t), max(1, int(topic.Config.RetentionTime/s.run.Step))
-	for _, b := range h.ever() {
-		out.Copies = append(out.Copies, scrape.Copy{Node: int(b) - 1, Bytes: scrape.Flowing(func(k int) float64 {
-			now, from := max(s.at(k), 0), max(k-kept, 0)
-			if !slices.Contains(h.placed(now), b) {
+	size, kept := scrape.MeanRecordBytes(d.spec, t), max(1, int(topic.Config.RetentionTime/s.run.Step))
+	for _, b := range h.allReplicaBrokers() {
+		out.ReplicaLogs = append(out.ReplicaLogs, scrape.ReplicaLog{Node: int(b) - 1, Bytes: scrape.Continuous(func(k int) float64 {
+			now, from := max(s.scrapeTime(k), 0), max(k-kept, 0)
+			if !slices.Contains(h.replicasAt(now), b) {
 				return math.NaN()
 			}
-			rate := size * (out.End.At(k) - out.End.At(from)) / max(now.Sub(max(s.at(from), 0)), time.Millisecond).Seconds()
-			return math.Floor(d.spec.Keeps(t, rate, now.Sub(0), meanLog))
+			rate := size * (out.HighWatermark.At(k) - out.HighWatermark.At(from)) / max(now.Sub(max(s.scrapeTime(from), 0)), time.Millisecond).Seconds()
+			return math.Floor(d.spec.RetainedBytes(t, rate, now.Sub(0), meanRetentionExcess))
 		})})
 	}
 	return out
 }
 
-// placed are the partition's replicas at a time.
-func (h *history) placed(at sim.Time) []kafka.BrokerID {
-	placed := h.first
-	for i := range h.shifts {
-		if h.shifts[i].at <= at {
-			placed = h.shifts[i].to
+// replicasAt returns the partition's replicas at the given time.
+func (h *partitionHistory) replicasAt(at sim.Time) []kafka.BrokerID {
+	replicas := h.initialReplicas
+	for i := range h.reassignments {
+		if h.reassignments[i].completedAt <= at {
+			replicas = h.reassignments[i].to
 		}
 	}
-	return placed
+	return replicas
 }
 
-// adding is the number of replicas that a running reassignment adds to the partition.
-func (h *history) adding(at sim.Time) float64 {
-	for i := range h.shifts {
-		if x := &h.shifts[i]; x.begun <= at && at < x.at {
-			return float64(len(x.gains()))
+// addingReplicaCount returns the number of replicas that a running reassignment is adding to the
+// partition.
+func (h *partitionHistory) addingReplicaCount(at sim.Time) float64 {
+	for i := range h.reassignments {
+		if x := &h.reassignments[i]; x.startedAt <= at && at < x.completedAt {
+			return float64(len(x.addedBrokers()))
 		}
 	}
 	return 0
 }
 
-// ever are the brokers that have one at some time.
-func (h *history) ever() []kafka.BrokerID {
-	all := slices.Clone(h.first)
-	for i := range h.shifts {
-		all = append(all, h.shifts[i].to...)
+// allReplicaBrokers returns every broker that hosts a replica of the partition at some time during
+// the run.
+func (h *partitionHistory) allReplicaBrokers() []kafka.BrokerID {
+	all := slices.Clone(h.initialReplicas)
+	for i := range h.reassignments {
+		all = append(all, h.reassignments[i].to...)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// changes are the times at which the partition's leader or ISR may change.
-func (h *history) changes() (all []sim.Time) {
-	for i := range h.blows {
-		b := &h.blows[i]
-		for _, after := range []time.Duration{0, h.session, b.Failover, b.Leaderless, b.Shrunk, b.Shrunk + b.UnderReplicated, b.Shrunk + b.UnderMinISR} {
+// changeTimes returns the times at which the partition's leader or ISR may change.
+func (h *partitionHistory) changeTimes() (all []sim.Time) {
+	for i := range h.impacts {
+		b := &h.impacts[i]
+		for _, after := range []time.Duration{0, h.sessionTimeout, b.Failover, b.Leaderless, b.ISRShrinkDelay, b.ISRShrinkDelay + b.UnderReplicated, b.ISRShrinkDelay + b.UnderMinISR} {
 			all = append(all, b.at.Add(after))
 		}
 	}
-	for _, r := range h.reigns {
+	for _, r := range h.interimLeaders {
 		all = append(all, r.from, r.to)
 	}
-	for i := range h.shifts {
-		all = append(all, h.shifts[i].begun, h.shifts[i].at)
+	for i := range h.reassignments {
+		all = append(all, h.reassignments[i].startedAt, h.reassignments[i].completedAt)
 	}
-	ever := h.ever()
-	for i := range h.broken {
-		if b := &h.broken[i]; slices.ContainsFunc(ever, func(x kafka.BrokerID) bool { return slices.Contains(b.brokers, x) }) {
-			all = append(all, b.at, b.ends(), b.inSync())
+	brokers := h.allReplicaBrokers()
+	for i := range h.brokerFaults {
+		if b := &h.brokerFaults[i]; slices.ContainsFunc(brokers, func(x kafka.BrokerID) bool { return slices.Contains(b.brokers, x) }) {
+			all = append(all, b.at, b.restartAt(), b.inSyncAt())
 		}
 	}
 	return all
 }
 
-// leader is who is registered as such at a time. One that has failed is until the next one is, or until controllers
-// have fenced it and found no other.
-func (h *history) leader(at sim.Time) float64 {
-	for i := range h.blows {
-		b := &h.blows[i]
+// leaderAt returns the node index of the leader in the cluster metadata at the given time. A failed
+// leader stays registered until a new one is elected, or until the controller fences it and finds
+// no replacement.
+func (h *partitionHistory) leaderAt(at sim.Time) float64 {
+	for i := range h.impacts {
+		b := &h.impacts[i]
 		switch since := at.Sub(b.at); {
 		case since < 0:
-		case since >= h.session && since < b.Leaderless && b.Leaderless > 2*h.session:
+		case since >= h.sessionTimeout && since < b.Leaderless && b.Leaderless > 2*h.sessionTimeout:
 			return scrape.NoLeader
 		case since < max(b.Failover, b.Leaderless):
-			return h.leader(b.at - 1)
+			return h.leaderAt(b.at - 1)
 		}
 	}
-	placed := h.placed(at)
-	leader := placed[0]
-	for _, r := range h.reigns {
-		if r.from <= at && at < r.to && slices.Contains(placed, r.leader) {
+	replicas := h.replicasAt(at)
+	leader := replicas[0]
+	for _, r := range h.interimLeaders {
+		if r.from <= at && at < r.to && slices.Contains(replicas, r.leader) {
 			leader = r.leader
 		}
 	}
-	if other := slices.IndexFunc(placed, func(b kafka.BrokerID) bool { return !isDown(h.broken, b, at) }); other >= 0 && isDown(h.broken, leader, at) {
-		leader = placed[other]
+	if other := slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return !isDown(h.brokerFaults, b, at) }); other >= 0 && isDown(h.brokerFaults, leader, at) {
+		leader = replicas[other]
 	}
 	return float64(leader - 1)
 }
 
-// inSync is the size of the ISR at a time: the replicas that are there, within what the prices say.
-func (h *history) inSync(at sim.Time) float64 {
-	placed := h.placed(at)
-	least, most := len(placed), len(placed)
-	for i := range h.blows {
-		b := &h.blows[i]
-		switch since := at.Sub(b.at) - b.Shrunk; {
+// isrSizeAt returns the size of the ISR at the given time: the number of in-sync brokers, clamped
+// to the range that the sampled incidents imply.
+func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
+	replicas := h.replicasAt(at)
+	least, most := len(replicas), len(replicas)
+	for i := range h.impacts {
+		b := &h.impacts[i]
+		switch since := at.Sub(b.at) - b.ISRShrinkDelay; {
 		case since < 0:
 		case since < b.UnderMinISR:
 			least, most = 0, min(most, h.minISR-1)
 		case since < b.UnderReplicated:
-			least, most = min(least, h.minISR), min(most, len(placed)-1)
+			least, most = min(least, h.minISR), min(most, len(replicas)-1)
 		}
 	}
-	there := len(placed)
-	for _, x := range placed {
-		if slices.ContainsFunc(h.broken, func(b breakage) bool { return b.at <= at && at < b.inSync() && slices.Contains(b.brokers, x) }) {
-			there--
+	inSyncCount := len(replicas)
+	for _, x := range replicas {
+		if slices.ContainsFunc(h.brokerFaults, func(b brokerFault) bool { return b.at <= at && at < b.inSyncAt() && slices.Contains(b.brokers, x) }) {
+			inSyncCount--
 		}
 	}
-	return float64(min(max(there, least), most))
+	return float64(min(max(inSyncCount, least), most))
 }
 
-// stalls returns the periods in which the partition's high watermark does not advance, and those in
-// which its leader does not append the records of a producer that does not use acks=all. With an ISR
-// below min.insync.replicas, the high watermark stops but the leader still appends such records.
-func (h *history) stalls(topic int) (uncommitted, unappended func(*stream) []span) {
+// stallSpans returns the periods in which the partition's high watermark does not advance, and
+// those in which its leader does not append a stream's records. With an ISR below
+// min.insync.replicas, the high watermark stops, but the leader still appends the records of
+// producers that do not use acks=all.
+func (h *partitionHistory) stallSpans(topic int) (uncommitted, unappended func(*stream) []span) {
 	hasAcksAll := slices.ContainsFunc(h.byTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenario.AcksAll })
 	var highWatermark, acksAll, others []span
-	for i := range h.blows {
-		b := &h.blows[i]
-		writes := span{b.at.Add(b.Writes.From), b.at.Add(b.Writes.To)} // the longest stall of any producer
-		belowMinISR := span{b.at.Add(b.Shrunk), b.at.Add(b.Shrunk).Add(b.UnderMinISR)}
+	for i := range h.impacts {
+		b := &h.impacts[i]
+		writes := span{b.at.Add(b.ProduceStall.From), b.at.Add(b.ProduceStall.To)} // the longest stall of any producer
+		belowMinISR := span{b.at.Add(b.ISRShrinkDelay), b.at.Add(b.ISRShrinkDelay).Add(b.UnderMinISR)}
 		highWatermark, acksAll = append(highWatermark, writes, belowMinISR), append(acksAll, writes, belowMinISR)
 		if hasAcksAll {
 			writes.to = min(writes.to, b.at.Add(max(b.Failover, b.Leaderless)))
@@ -195,32 +202,32 @@ func (h *history) stalls(topic int) (uncommitted, unappended func(*stream) []spa
 	}
 }
 
-// records counts the records that producers have offered to a partition. During one of its stalls,
-// a stream adds nothing; it catches up when the stall ends.
-func (s *scraper) records(d *day, p int32, stalls func(*stream) []span) scrape.Line {
+// recordCountLine returns the cumulative number of records that producers have offered to a
+// partition. A stream adds nothing during a stall and catches up when the stall ends.
+func (s *scraper) recordCountLine(d *simulation, p int32, stalls func(*stream) []span) scrape.Line {
 	topic, number := d.cluster.topicOf(p)
 	streams := d.byTopic[topic]
 	shares, stalled := make([]float64, len(streams)), make([][]span, len(streams))
 	for i, stream := range streams {
-		shares[i] = d.streams[stream].share(number)
+		shares[i] = d.streams[stream].partitionShare(number)
 		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b span) int { return cmp.Compare(b.from, a.from) })
 	}
 	if len(streams) == 1 && len(stalled[0]) == 0 { // the common case, which is evaluated millions of times
-		share, brought := shares[0], s.brought[streams[0]]
-		return scrape.Flowing(func(k int) float64 { return math.Floor(share * brought[max(k, 0)]) })
+		share, arrived := shares[0], s.arrivedRecords[streams[0]]
+		return scrape.Continuous(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
 	}
-	return scrape.Flowing(func(k int) float64 {
+	return scrape.Continuous(func(k int) float64 {
 		k = max(k, 0)
 		total := 0.0
 		for i, stream := range streams {
-			until := s.at(k)
+			until := s.scrapeTime(k)
 			for _, x := range stalled[i] { // latest first, so that overlapping stalls chain
 				if x.from < until && until < x.to {
 					until = x.from
 				}
 			}
-			if until == s.at(k) {
-				total += shares[i] * s.brought[stream][k]
+			if until == s.scrapeTime(k) {
+				total += shares[i] * s.arrivedRecords[stream][k]
 			} else {
 				total += shares[i] * d.streams[stream].records(0, max(until, 0))
 			}
@@ -229,84 +236,87 @@ func (s *scraper) records(d *day, p int32, stalls func(*stream) []span) scrape.L
 	})
 }
 
-// A groupScraper takes down where a group stands, as it goes through its day.
+// A groupScraper records a group's metrics at each scrape while the group is simulated.
 type groupScraper struct {
 	*scraper
-	seen      *scrape.Group
-	next      int
-	committed [][]float64 // by partition and scrape
-	ages      []float64   // by member, at the scrape at hand: seconds since its last commit
-	brought   []float64   // by stream, until then
-	rates     []float64
+	output         *scrape.Group
+	nextScrape     int
+	committed      [][]float64 // committed offsets, by partition and scrape
+	commitAges     []float64   // by member: seconds since its last commit, at the current scrape
+	arrivedRecords []float64   // by stream: total up to the current scrape
+	rates          []float64
 }
 
-// group begins to watch one; nil: nobody scrapes.
-func (s *scraper) group(d *day, group int, g *readers) *groupScraper {
+// newGroupScraper returns a scraper for one group, or nil if s is nil.
+func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *groupScraper {
 	if s == nil {
 		return nil
 	}
 	x := &groupScraper{
-		scraper: s, seen: &s.run.Groups[group], next: 1, committed: make([][]float64, len(g.parts)),
-		ages: make([]float64, len(g.members)), brought: make([]float64, len(g.streams)), rates: make([]float64, len(g.streams)),
+		scraper: s, output: &s.run.Groups[group], nextScrape: 1, committed: make([][]float64, len(g.partitions)),
+		commitAges: make([]float64, len(g.members)), arrivedRecords: make([]float64, len(g.streams)), rates: make([]float64, len(g.streams)),
 	}
-	var deserted []span
-	for _, gone := range d.deserted {
-		if gone.cluster == g.spec.Cluster {
-			deserted = append(deserted, span{gone.from, gone.to})
+	var outages []span
+	for _, outage := range d.clusterOutages {
+		if outage.cluster == g.spec.Cluster {
+			outages = append(outages, span{outage.from, outage.to})
 		}
 	}
-	x.seen.Served = s.during(deserted, 0, scrape.Flag(d.spec.Clusters[g.spec.Cluster].GroupsStart()))
-	x.seen.Members, x.seen.Behind = scrape.Flat(float64(g.spec.Members)), scrape.Flat(0)
-	for p := range g.parts {
+	x.output.CoordinatorUp = s.twoValuedLine(outages, 0, scrape.BoolToFloat(d.spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic()))
+	x.output.Members, x.output.LagSeconds = scrape.Constant(float64(g.spec.Members)), scrape.Constant(0)
+	for p := range g.partitions {
 		x.committed[p] = make([]float64, s.run.Count)
-		partition := d.cluster.first[g.spec.Topics[g.parts[p].topic]] + g.parts[p].number
-		x.seen.Reads = append(x.seen.Reads, scrape.Read{Partition: partition, Committed: dense(x.committed[p])})
+		partition := d.cluster.firstPartition[g.spec.Topics[g.partitions[p].topic]] + g.partitions[p].number
+		x.output.Offsets = append(x.output.Offsets, scrape.GroupOffset{Partition: partition, Committed: denseLine(x.committed[p])})
 	}
 	return x
 }
 
-// until takes the scrapes that are due by the time up to which the group has worked, when its oldest record is so old.
-func (x *groupScraper) until(g *readers, until sim.Time, age time.Duration) {
-	for ; x != nil && x.next < x.run.Count && x.at(x.next) <= until; x.next++ {
-		x.seen.Members.Add(x.next, float64(g.crew.Size()))
-		x.seen.Behind.Add(x.next, age.Seconds())
-		x.commits(g, x.at(x.next), until)
+// scrapeUntil records all scrapes that are due by until. age is the age of the group's oldest
+// waiting record.
+func (x *groupScraper) scrapeUntil(g *consumerGroup, until sim.Time, age time.Duration) {
+	for ; x != nil && x.nextScrape < x.run.Count && x.scrapeTime(x.nextScrape) <= until; x.nextScrape++ {
+		x.output.Members.Add(x.nextScrape, float64(g.membership.Size()))
+		x.output.LagSeconds.Add(x.nextScrape, age.Seconds())
+		x.recordCommittedOffsets(g, x.scrapeTime(x.nextScrape), until)
 	}
 }
 
-// commits are the offsets that the group has committed at a time. Backlogs are known at the end of the step.
-func (x *groupScraper) commits(g *readers, at, stepEnds sim.Time) {
+// recordCommittedOffsets records the group's committed offsets at the given time. Backlogs are
+// taken from the end of the step, stepEnds.
+func (x *groupScraper) recordCommittedOffsets(g *consumerGroup, at, stepEnds sim.Time) {
 	for i := range g.members {
-		x.ages[i] = at.Sub(g.members[i].lastCommit(g, at)).Seconds()
+		x.commitAges[i] = at.Sub(g.members[i].lastCommit(g, at)).Seconds()
 	}
 	for k := range g.streams {
-		x.brought[k], x.rates[k] = g.streams[k].records(0, at), g.streams[k].rate(at)
+		x.arrivedRecords[k], x.rates[k] = g.streams[k].records(0, at), g.streams[k].rate(at)
 	}
-	for p := range g.parts {
-		part := &g.parts[p]
-		behind, waits := g.backlog(int32(p), stepEnds)
+	for p := range g.partitions {
+		part := &g.partitions[p]
+		behind, hasBacklog := g.partitionBacklog(int32(p), stepEnds)
 		end, offset := 0.0, -behind
 		for k := range g.streams {
 			s := &g.streams[k]
 			if s.topic != part.topic {
 				continue
 			}
-			share := s.share(part.number)
-			if end += share * x.brought[k]; waits {
+			share := s.partitionShare(part.number)
+			if end += share * x.arrivedRecords[k]; hasBacklog {
 				offset += share * s.records(0, stepEnds)
 			} else {
-				offset += share * (x.brought[k] - x.rates[k]*x.ages[part.owner])
+				offset += share * (x.arrivedRecords[k] - x.rates[k]*x.commitAges[part.owner])
 			}
 		}
-		before := x.committed[p][x.next-1]
-		if offset < before+1 || waits && x.stands(part) { // sums of parts leave a little
+		before := x.committed[p][x.nextScrape-1]
+		if offset < before+1 || hasBacklog && x.isCommitStalled(part) { // ignore rounding errors
 			offset = before
 		}
-		x.committed[p][x.next] = math.Floor(min(offset, end))
+		x.committed[p][x.nextScrape] = math.Floor(min(offset, end))
 	}
 }
 
-// stands reports whether nobody has committed an offset of a partition since the last scrape.
-func (x *groupScraper) stands(part *readPart) bool {
-	return part.since != sim.Never && part.since < x.at(x.next-1)
+// isCommitStalled reports whether a partition has been blocked, and so without commits, since
+// before the previous scrape.
+func (x *groupScraper) isCommitStalled(part *groupPartition) bool {
+	return part.blockedSince != sim.Never && part.blockedSince < x.scrapeTime(x.nextScrape-1)
 }

@@ -6,12 +6,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A span is a time from one instant until another. Lists of them are in order and apart from
-// each other.
+// A span is a time interval. Lists of spans are sorted and disjoint.
 type span struct{ from, to sim.Time }
 
-// merged is what is in any of some spans, which may come in any order and overlap.
-func merged(spans []span) []span {
+// unionSpans returns the union of spans that may be unsorted and may overlap.
+func unionSpans(spans []span) []span {
 	sorted := slices.Clone(spans)
 	slices.SortFunc(sorted, func(a, b span) int { return int(a.from - b.from) })
 	var list []span
@@ -27,8 +26,8 @@ func merged(spans []span) []span {
 	return list
 }
 
-// common is what is in both of two lists.
-func common(a, b []span) []span {
+// intersectSpans returns the intersection of two lists of spans.
+func intersectSpans(a, b []span) []span {
 	var list []span
 	for _, x := range a {
 		for _, y := range b {
@@ -40,8 +39,8 @@ func common(a, b []span) []span {
 	return list
 }
 
-// without is what is in a list and not in another one.
-func without(list, less []span) []span {
+// subtractSpans returns the parts of list that are not covered by less.
+func subtractSpans(list, less []span) []span {
 	var left []span
 	for _, x := range list {
 		for _, y := range less {

@@ -7,27 +7,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// turns are the times in which a producer writes to its standby: from when nothing has been
-// acknowledged for so long, until its own topics have been well for so long.
-func (w *writer) turns(s *scenario.Standby, loadEnds sim.Time) []span {
-	var turns []span
-	for _, x := range w.silences(loadEnds) {
+// standbyPeriods returns the periods in which a producer writes to its standby topic. A period
+// starts when nothing has been acknowledged for s.After and ends when the primary topics have been
+// healthy for s.Back.
+func (w *producerState) standbyPeriods(s *scenario.Standby, loadEnds sim.Time) []span {
+	var periods []span
+	for _, x := range w.totalStalls(loadEnds) {
 		if from := x.from.Add(s.After); from < x.to {
-			turns = append(turns, span{from, w.wellFor(s, x.to)})
+			periods = append(periods, span{from, w.failbackTime(s, x.to)})
 		}
 	}
-	return merged(turns)
+	return unionSpans(periods)
 }
 
-// standStill finds for how long records waited in partitions whose writers go to another cluster at times.
-// Once they have gone, the last one is given up after delivery.timeout.ms.
-func (d *day) standStill() {
-	for _, x := range d.waits {
+// recordReroutedStalls records the longest write stall for streams that are sometimes rerouted to
+// another cluster. After the producer switches, its last stalled record expires after
+// delivery.timeout.ms.
+func (d *simulation) recordReroutedStalls() {
+	for _, x := range d.stalls {
 		s := &d.streams[x.stream]
-		if !s.moves {
+		if !s.isRerouted {
 			continue
 		}
-		for _, y := range common([]span{{x.from, x.until}}, s.when) {
+		for _, y := range intersectSpans([]span{{x.from, x.arrivalsEnd}}, s.activeSpans) {
 			waited := x.to.Sub(y.from)
 			if limit := d.spec.Producers[s.producer].Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, y.to.Sub(y.from)+limit)
@@ -37,64 +39,65 @@ func (d *day) standStill() {
 	}
 }
 
-// wellFor is when no record has had to wait for as long as it takes to come back.
-func (w *writer) wellFor(s *scenario.Standby, since sim.Time) sim.Time {
-	for calm := false; !calm; {
-		calm = true
-		for _, x := range w.waits {
+// failbackTime returns the first time after since at which no write has stalled for s.Back.
+func (w *producerState) failbackTime(s *scenario.Standby, since sim.Time) sim.Time {
+	for stable := false; !stable; {
+		stable = true
+		for _, x := range w.stalls {
 			if x.from < since.Add(s.Back) && x.to > since {
-				since, calm = x.to, false
+				since, stable = x.to, false
 			}
 		}
 	}
 	return since.Add(s.Back)
 }
 
-// allOfThem is a share of a producer's records that is all of them: sums of parts leave rests.
-const allOfThem = 1 - 1e-6
+// fullShare is the threshold above which a share counts as all of a producer's records. It allows
+// for rounding errors.
+const fullShare = 1 - 1e-6
 
-// silences are the times in which nothing is acknowledged: all partitions wait, or the
-// clients' buffers are full of what does, so that nothing else gets through either.
-func (w *writer) silences(loadEnds sim.Time) []span {
-	var silent []span
-	for _, waits := range w.together() {
-		if full := w.overflow(waits, loadEnds); full.to > full.from {
-			silent = append(silent, span{full.from, w.drains(waits, loadEnds)})
+// totalStalls returns the periods in which none of the producer's records are acknowledged, either
+// because all partitions stall or because stalled records fill the buffers.
+func (w *producerState) totalStalls(loadEnds sim.Time) []span {
+	var spans []span
+	for _, stalls := range w.overlappingStalls() {
+		if full := w.dropSpan(stalls, loadEnds); full.to > full.from {
+			spans = append(spans, span{full.from, w.bufferDrainTime(stalls, loadEnds)})
 		}
 	}
-	cuts := make([]sim.Time, 0, 2*len(w.waits))
-	for _, x := range w.waits {
-		cuts = append(cuts, x.from, x.to)
+	boundaries := make([]sim.Time, 0, 2*len(w.stalls))
+	for _, x := range w.stalls {
+		boundaries = append(boundaries, x.from, x.to)
 	}
-	slices.Sort(cuts)
-	cuts = slices.Compact(cuts)
-	for i := 1; i < len(cuts); i++ {
+	slices.Sort(boundaries)
+	boundaries = slices.Compact(boundaries)
+	for i := 1; i < len(boundaries); i++ {
 		share := 0.0
-		for _, x := range w.waits {
-			if x.from <= cuts[i-1] && cuts[i] <= x.to {
+		for _, x := range w.stalls {
+			if x.from <= boundaries[i-1] && boundaries[i] <= x.to {
 				share += x.share
 			}
 		}
-		if share >= allOfThem {
-			silent = append(silent, span{cuts[i-1], cuts[i]})
+		if share >= fullShare {
+			spans = append(spans, span{boundaries[i-1], boundaries[i]})
 		}
 	}
-	return merged(silent)
+	return unionSpans(spans)
 }
 
-// earliest is when the first of some waits begins.
-func earliest(waits []wait) sim.Time {
-	first := waits[0].from
-	for _, x := range waits {
+// earliestStart returns the start of the earliest stall.
+func earliestStart(stalls []writeStall) sim.Time {
+	first := stalls[0].from
+	for _, x := range stalls {
 		first = min(first, x.from)
 	}
 	return first
 }
 
-// latest is when the last of some waits ends.
-func latest(waits []wait) sim.Time {
-	last := waits[0].to
-	for _, x := range waits {
+// latestEnd returns the time at which the last stall ends.
+func latestEnd(stalls []writeStall) sim.Time {
+	last := stalls[0].to
+	for _, x := range stalls {
 		last = max(last, x.to)
 	}
 	return last

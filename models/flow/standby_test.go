@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// All of the first cluster is down for 20 minutes: its writers have no answer, until they
-// turn to another one.
-const blackout = `scenario: blackout
+// In clusterOutageScenario, the whole first cluster is down for 20 minutes. Its producers get no
+// acknowledgements until they fail over to the second cluster.
+const clusterOutageScenario = `scenario: blackout
 duration: 1 h
 warmup: 1 min
 drain: 5 min
@@ -35,46 +35,49 @@ faults:
   - {at: 20 min, kind: broker_crash, cluster: first, target: each, duration: 20 min}
 `
 
-// TestAStandbyTakesWhatIsNew: of 3.6 million records those of 30 s find nobody, and those of
-// the 20 minutes of the blackout less 30 s, and of the 10 minutes after it, go to the standby.
-func TestAStandbyTakesWhatIsNew(t *testing.T) {
-	effort.Slow(t)
+// TestProducerFailsOverToStandbyDuringOutage checks that, of 3.6 million records, only those of the
+// first 30 s of the outage are lost. The records of the rest of the 20-minute outage and of the
+// following 10 minutes go to the standby.
+func TestProducerFailsOverToStandbyDuringOutage(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	day := runDay(t, blackout)
-	if n := valueOf(t, day, "records.generated"); n != 3.6e6 {
+	run := runScenario(t, clusterOutageScenario)
+	if n := metricValue(t, run, "records.generated"); n != 3.6e6 {
 		t.Errorf("%g records are generated", n)
 	}
-	// The clients' buffers hold them all, and give them up after delivery.timeout.ms (2 min).
-	about(t, "what the clients give up", valueOf(t, day, "records.lost.expired"), 30_000, 0.05)
-	if n := valueOf(t, day, "records.lost.buffer"); n != 0 {
+	// The records of the first 30 s fit into the clients' buffers and expire after
+	// delivery.timeout.ms (2 min).
+	assertWithin(t, "what the clients give up", metricValue(t, run, "records.lost.expired"), 30_000, 0.05)
+	if n := metricValue(t, run, "records.lost.buffer"); n != 0 {
 		t.Errorf("the clients drop %g records", n)
 	}
-	// Nothing waits in the blackout's partitions once those have been given up.
-	about(t, "how long writes stand still", valueOf(t, day, "produce.stall"), 150, 0.05)
-	// Each of three brokers gets all that goes to its cluster: 19.5 + 10 of 60 minutes, and of
-	// those after the warm-up.
-	about(t, "what comes to the standby", valueOf(t, day, "network.in{cluster=second,broker=1}"), 1e6*29.5/59, 0.05)
+	// The write stall ends when the last buffered record expires.
+	assertWithin(t, "how long writes stand still", metricValue(t, run, "produce.stall"), 150, 0.05)
+	// Each of the three standby brokers receives all of its cluster's traffic, for 19.5 + 10 of the
+	// 59 minutes after the warm-up.
+	assertWithin(t, "what comes to the standby", metricValue(t, run, "network.in{cluster=second,broker=1}"), 1e6*29.5/59, 0.05)
 }
 
-// TestWithoutAStandbyABlackoutIsLost: all but what the clients' buffers keep of the last two
-// minutes.
-func TestWithoutAStandbyABlackoutIsLost(t *testing.T) {
-	effort.Slow(t)
+// TestClusterOutageLosesRecordsWithoutFailover checks that all records of the outage are lost,
+// except those of the last two minutes, which stay in the clients' buffers.
+func TestClusterOutageLosesRecordsWithoutFailover(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	spec := runDay(t, blackout, scenario.Override{Path: "producers.shop.standby.after", Value: "50 min"})
-	lost := valueOf(t, spec, "records.lost.expired") + valueOf(t, spec, "records.lost.buffer")
-	about(t, "what is lost", lost, 18*60*1000, 0.05)
+	run := runScenario(t, clusterOutageScenario, scenario.Override{Path: "producers.shop.standby.after", Value: "50 min"})
+	lost := metricValue(t, run, "records.lost.expired") + metricValue(t, run, "records.lost.buffer")
+	assertWithin(t, "what is lost", lost, 18*60*1000, 0.05)
 }
 
-// TestAnEvacuationMovesRates: for half of the hour the west takes what the east got.
-func TestAnEvacuationMovesRates(t *testing.T) {
-	effort.Slow(t)
+// TestEvacuationRedirectsTraffic checks that the west cluster receives the east cluster's traffic
+// during a 30-minute evacuation.
+func TestEvacuationRedirectsTraffic(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	day := runDay(t, twoRegions, scenario.Override{Path: "faults", Value: "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"})
-	about(t, "what comes to the east", valueOf(t, day, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
-	about(t, "what comes to the west", valueOf(t, day, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
+	run := runScenario(t, twoRegionsScenario, scenario.Override{Path: "faults", Value: "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"})
+	assertWithin(t, "what comes to the east", metricValue(t, run, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
+	assertWithin(t, "what comes to the west", metricValue(t, run, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
 	for _, lost := range []string{"records.lost.buffer", "records.lost.expired", "records.lost.acked", "records.in_flight_at_end"} {
-		if n := valueOf(t, day, lost); n != 0 {
+		if n := metricValue(t, run, lost); n != 0 {
 			t.Errorf("%s is %g", lost, n)
 		}
 	}

@@ -9,83 +9,86 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A keeper is a group's state as its members hold it. Each partition has an equal part of
-// it; whoever gets a partition loads that part before reading, and goes on from the last
-// checkpoint. A member that gets back what it had in the same life still has it.
-type keeper struct {
-	load  time.Duration // of the part of one partition
-	parts []keptPart    // by partition
-	free  []sim.Time    // by member: it has loaded all that it was to load
-	// streams replaces parts and free in a Kafka Streams group; nil in any other.
-	streams *taskStores
+// groupState tracks which members of a stateful group hold the state of each partition. All
+// partitions have equally large state. A new owner restores the state before it consumes, and
+// continues from the last checkpoint. A member that regains a partition without having restarted
+// still has its state.
+type groupState struct {
+	restoreTime   time.Duration // time to restore the state of one partition
+	holders       []stateHolder // indexed by partition
+	restoreDoneAt []sim.Time    // by member: when its queued restores finish
+	// taskStores replaces holders and restoreDoneAt in a Kafka Streams group. It is nil in any
+	// other group.
+	taskStores *taskStores
 }
 
-// A keptPart is who has loaded the state of a partition last.
-type keptPart struct {
-	member int32
-	life   int64 // of its process
+// A stateHolder identifies the member that last restored a partition's state.
+type stateHolder struct {
+	member      int32
+	incarnation int64 // incarnation of the member's process
 }
 
-// newKeeper returns the state of a group whose members have loaded it; nil: it keeps none.
-func (g *readers) newKeeper() *keeper {
+// newGroupState returns the state tracker of a group, or nil if the group is stateless.
+func (g *consumerGroup) newGroupState() *groupState {
 	state := g.spec.State
 	if state == nil {
 		return nil
 	}
-	k := &keeper{
-		load:  state.Restore.TimeFor(state.Size / unit.Bytes(len(g.parts))),
-		parts: make([]keptPart, len(g.parts)), free: make([]sim.Time, g.spec.MostMembers()),
+	k := &groupState{
+		restoreTime: state.Restore.TimeFor(state.Size / unit.Bytes(len(g.partitions))),
+		holders:     make([]stateHolder, len(g.partitions)), restoreDoneAt: make([]sim.Time, g.spec.MaxMembers()),
 	}
 	if g.spec.HasWarmups() {
-		k.streams = g.newTaskStores(k.load)
+		k.taskStores = g.newTaskStores(k.restoreTime)
 	}
 	return k
 }
 
-// has notes that a member has a partition's state.
-func (k *keeper) has(g *readers, p, member int32) {
+// setHolder records that a member holds the state of partition p.
+func (k *groupState) setHolder(g *consumerGroup, p, member int32) {
 	if k != nil {
-		k.parts[p] = keptPart{member, g.crew.Members[member].Life}
+		k.holders[p] = stateHolder{member, g.membership.Members[member].Incarnation}
 	}
 }
 
-// restore delays a partition that a member gets at a time until the member has its state.
-func (g *readers) restore(p, member int32, at sim.Time) {
+// delayUntilRestored delays a partition that is assigned to a member at the given time until the
+// member has restored its state.
+func (g *consumerGroup) delayUntilRestored(p, member int32, at sim.Time) {
 	if g.spec.HasWarmups() {
-		g.state.streams.take(int(p), int(member), at)
+		g.state.taskStores.activateTask(int(p), int(member), at)
 		return
 	}
-	g.parts[p].ready = max(g.parts[p].ready, g.state.take(g, p, member, at))
+	g.partitions[p].readyAt = max(g.partitions[p].readyAt, g.state.restorePartition(g, p, member, at))
 }
 
-// take lets a member load a partition's state, one after the other, and returns when it has
-// it.
-func (k *keeper) take(g *readers, p, member int32, at sim.Time) sim.Time {
+// restorePartition queues the restore of a partition's state on a member, and returns when it
+// finishes. A member restores one partition at a time.
+func (k *groupState) restorePartition(g *consumerGroup, p, member int32, at sim.Time) sim.Time {
 	if k == nil {
 		return at
 	}
-	if mine := (keptPart{member, g.crew.Members[member].Life}); k.parts[p] != mine {
-		k.parts[p] = mine
-		k.free[member] = max(k.free[member], at).Add(k.load)
-		return k.free[member]
+	if holder := (stateHolder{member, g.membership.Members[member].Incarnation}); k.holders[p] != holder {
+		k.holders[p] = holder
+		k.restoreDoneAt[member] = max(k.restoreDoneAt[member], at).Add(k.restoreTime)
+		return k.restoreDoneAt[member]
 	}
-	x := &g.parts[p] // what it has processed is in its state
-	x.left = slices.DeleteFunc(x.left, func(l layer) bool { return l.again })
+	x := &g.partitions[p] // the state already includes the processed records, so none are redelivered
+	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool { return l.redelivered })
 	return at
 }
 
-// leastCommit is between two commits: who commits more often than every 100 ms repeats no fewer records than
-// a poll has.
-const leastCommit = 100 * time.Millisecond
+// minCommitInterval is the lower bound on the commit interval. Committing more often does not
+// reduce duplicates below the size of one poll.
+const minCommitInterval = 100 * time.Millisecond
 
-// commitInterval is the time between two commits of a member: of a group with state, between
-// two checkpoints.
-func (g *readers) commitInterval() time.Duration {
+// commitInterval returns the time between two commits of a member, or between two checkpoints for a
+// stateful group.
+func (g *consumerGroup) commitInterval() time.Duration {
 	if g.spec.State != nil {
 		return g.spec.State.Checkpoint
 	}
-	if g.spec.Commit != scenario.CommitAfterProcessing { // it commits each poll, whatever auto.commit.interval.ms is
-		return leastCommit
+	if g.spec.Commit != scenario.CommitAfterProcessing { // every poll is committed, regardless of auto.commit.interval.ms
+		return minCommitInterval
 	}
-	return max(g.spec.Config.AutoCommitInterval, leastCommit)
+	return max(g.spec.Config.AutoCommitInterval, minCommitInterval)
 }

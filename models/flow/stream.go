@@ -9,69 +9,70 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A stream is what one producer writes to one topic.
+// A stream is the flow of records from one producer to one topic.
 type stream struct {
 	producer, topic int
-	writer          int             // its clients for the topic's cluster; nobody: it is a copy
-	router          int             // the group that copies it there; nobody: it is none
-	home            int             // the stream whose place it takes or that it is a copy of, else its own
-	curve           *workload.Curve // of the producer
-	part            float64         // of the producer's records that go to this topic
-	shares          []float64       // of them by partition; nil: alike
+	client          int             // index into plan.producers; noIndex for a forwarded stream
+	forwarder       int             // index of the group that forwards the stream, or noIndex
+	source          int             // index of the stream that this one replaces or forwards, else its own index
+	curve           *workload.Curve // the producer's total record rate
+	fraction        float64         // share of the producer's records that go to this topic
+	partitionShares []float64       // nil if records are spread evenly
 	partitions      int
-	config          *scenario.ProducerConfig // of the clients that write it
-	size            unit.Bytes               // of a record on the wire, compressed as its producer does
-	holes           []span                   // of this replication, in which the writer drops what it is offered
-	moves           bool                     // its records do not always go this way, but
-	when            []span                   // then
-	sums            [2]sum                   // of its curve, the last that were asked for
-	older           int                      // of them
+	config          *scenario.ProducerConfig // settings of the clients that write the stream
+	recordBytes     unit.Bytes               // mean size on the wire, after compression
+	dropSpans       []span                   // periods of this replication in which the producer drops records
+	isRerouted      bool                     // the stream carries records only during activeSpans
+	activeSpans     []span                   // used only if isRerouted is set
+	integralCache   [2]cachedIntegral        // the two most recent integrals of curve
+	nextCacheSlot   int                      // index of the older entry of integralCache
 }
 
-// A sum is how many records a curve has brought until a time.
-type sum struct {
+// A cachedIntegral is the cumulative number of records of a rate curve at one time.
+type cachedIntegral struct {
 	at      sim.Time
 	records float64
 }
 
-// newStream shares a producer's records over a topic's partitions: by its keys, or alike.
-func (p *plan) newStream(producer, topic int, part float64, curve *workload.Curve) stream {
+// newStream returns a stream that spreads a producer's records over a topic's partitions, by key or
+// evenly.
+func (p *plan) newStream(producer, topic int, fraction float64, curve *workload.Curve) stream {
 	from := &p.spec.Producers[producer]
 	s := stream{
-		producer: producer, router: nobody, topic: topic, curve: curve, part: part, partitions: p.spec.Topics[topic].Partitions,
-		size: compressedSize(from, &from.Config), config: &from.Config,
+		producer: producer, forwarder: noIndex, topic: topic, curve: curve, fraction: fraction, partitions: p.spec.Topics[topic].Partitions,
+		recordBytes: compressedSize(from, &from.Config), config: &from.Config,
 	}
 	if from.Keys.Count > 0 {
-		s.shares = p.keyed.Of(from.Keys, s.partitions)
+		s.partitionShares = p.keyShares.SharesFor(from.Keys, s.partitions)
 	}
 	return s
 }
 
-// compressedSize is the mean size of a producer's records after a client with this configuration
-// has compressed them.
+// compressedSize returns the mean size of a producer's records after compression with the given
+// client settings.
 func compressedSize(p *scenario.Producer, c *scenario.ProducerConfig) unit.Bytes {
 	return max(1, unit.Bytes(float64(p.RecordSize.Mean)*c.CompressionRatio))
 }
 
-// records is how many records the stream brings from one time to another.
+// records returns the number of records that the stream delivers to its topic between two times.
 func (s *stream) records(from, to sim.Time) float64 {
 	n := s.offered(from, to)
-	for _, h := range s.holes {
+	for _, h := range s.dropSpans {
 		if a, b := max(from, h.from), min(to, h.to); a < b {
 			n -= s.offered(a, b)
 		}
 	}
-	return s.part * n
+	return s.fraction * n
 }
 
-// offered is what its producer offers from one time to another, of all its topics, while the
-// stream's records go this way.
+// offered returns the number of records that the producer offers to all of its topics between two
+// times, counting only periods in which the stream is active.
 func (s *stream) offered(from, to sim.Time) float64 {
-	if !s.moves {
-		return s.until(to) - s.until(from)
+	if !s.isRerouted {
+		return s.cumulativeRecords(to) - s.cumulativeRecords(from)
 	}
 	n := 0.0
-	for _, w := range s.when {
+	for _, w := range s.activeSpans {
 		if a, b := max(from, w.from), min(to, w.to); a < b {
 			n += s.curve.Integral(b) - s.curve.Integral(a)
 		}
@@ -79,44 +80,44 @@ func (s *stream) offered(from, to sim.Time) float64 {
 	return n
 }
 
-// until is how many its curve brings from the start on. Who goes through a day asks for each time as
-// the end of one interval and as the beginning of the next.
-func (s *stream) until(at sim.Time) float64 {
-	for i := range s.sums {
-		if s.sums[i].at == at {
-			return s.sums[i].records
+// cumulativeRecords returns the integral of the stream's curve up to the given time. Results are
+// cached, because callers use each time as the end of one interval and as the start of the next.
+func (s *stream) cumulativeRecords(at sim.Time) float64 {
+	for i := range s.integralCache {
+		if s.integralCache[i].at == at {
+			return s.integralCache[i].records
 		}
 	}
 	n := s.curve.Integral(at)
-	s.sums[s.older] = sum{at, n}
-	s.older = 1 - s.older
+	s.integralCache[s.nextCacheSlot] = cachedIntegral{at, n}
+	s.nextCacheSlot = 1 - s.nextCacheSlot
 	return n
 }
 
-// rate is how many it brings a second.
+// rate returns the stream's records per second at the given time.
 func (s *stream) rate(at sim.Time) float64 {
-	if s.moves && !slices.ContainsFunc(s.when, func(w span) bool { return w.from <= at && at < w.to }) {
+	if s.isRerouted && !slices.ContainsFunc(s.activeSpans, func(w span) bool { return w.from <= at && at < w.to }) {
 		return 0
 	}
-	return s.part * float64(s.curve.Rate(at))
+	return s.fraction * float64(s.curve.Rate(at))
 }
 
-// highest is a rate that it does not exceed between two times.
-func (s *stream) highest(from, to sim.Time) float64 {
-	if !s.moves {
-		return s.part * float64(s.curve.MaxRate(from, to))
+// peakRate returns an upper bound on the stream's records per second between two times.
+func (s *stream) peakRate(from, to sim.Time) float64 {
+	if !s.isRerouted {
+		return s.fraction * float64(s.curve.MaxRate(from, to))
 	}
 	most := 0.0
-	for _, w := range s.when {
+	for _, w := range s.activeSpans {
 		most = max(most, float64(s.curve.MaxRate(max(from, w.from), min(to, w.to))))
 	}
-	return s.part * most
+	return s.fraction * most
 }
 
-// share is the part of the stream that goes to a partition.
-func (s *stream) share(partition int) float64 {
-	if s.shares == nil {
+// partitionShare returns the fraction of the stream that goes to a partition.
+func (s *stream) partitionShare(partition int) float64 {
+	if s.partitionShares == nil {
 		return 1 / float64(s.partitions)
 	}
-	return s.shares[partition]
+	return s.partitionShares[partition]
 }

@@ -1,47 +1,50 @@
 package guarantee
 
-// A Bound is the most that a metric can be in any run of a scenario: the sum of its terms.
+// A Bound is an upper bound on a metric over all runs of a scenario. Its value is the sum of its
+// terms.
 //
-// No value is not 0, and not infinite either: a bound with a term that has none has none itself, and None says why.
+// An unknown bound is neither 0 nor infinite. If any term is unknown, the whole bound is unknown
+// and None gives the reason.
 type Bound struct {
-	Metric string  `json:"metric"` // as in a result
+	Metric string  `json:"metric"` // metric name, as used in results
 	Unit   string  `json:"unit"`
 	Known  bool    `json:"known"`
-	Value  float64 `json:"value"` // 0 unless Known
+	Value  float64 `json:"value"` // the upper bound; 0 unless Known is set
 	None   string  `json:"none,omitempty"`
-	Why    string  `json:"why,omitempty"` // why it is 0 without a term
+	Why    string  `json:"why,omitempty"` // reason why the bound is 0, if it has no terms
 	Terms  []Term  `json:"terms"`
 }
 
-// A Term is a part of a bound.
+// A Term is one summand of a Bound.
 type Term struct {
-	Name    string     `json:"name"`            // what it is
-	Of      string     `json:"of,omitempty"`    // the producer or topic
-	Fault   *FaultName `json:"fault,omitempty"` // that costs it
-	Formula string     `json:"formula"`         // in words; every number in it is an input
-	Inputs  []Input    `json:"inputs"`          // in the order of the formula
-	Result  float64    `json:"result"`          // in the bound's unit; 0 where None says why there is none
-	None    string     `json:"none,omitempty"`  // why no bound is known; empty: Result is one
+	Name    string    `json:"name"`            // description of what the term bounds
+	Of      string    `json:"of,omitempty"`    // name of the producer or topic that the term applies to
+	Fault   *FaultRef `json:"fault,omitempty"` // the fault that causes this term
+	Formula string    `json:"formula"`         // formula in words; each number in it is listed in Inputs
+	Inputs  []Input   `json:"inputs"`          // in the order in which Formula uses them
+	Result  float64   `json:"result"`          // value in the bound's unit; 0 if the term is unknown
+	None    string    `json:"none,omitempty"`  // reason why the term is unknown; empty if Result is valid
 }
 
-// A FaultName says which fault is meant.
-type FaultName struct {
+// A FaultRef identifies a fault of a scenario by its kind and start time.
+type FaultRef struct {
 	Kind string  `json:"kind"`
-	At   float64 `json:"at"` // s
+	At   float64 `json:"at"` // start time in seconds
 }
 
-// An Input is a number that a term is made of.
+// An Input is a named number used in the formula of a Term.
 type Input struct {
-	Name  string  `json:"name"`  // Kafka's or the scenario's own name where it has one
-	Value float64 `json:"value"` // in base units
-	Unit  string  `json:"unit"`  // s, records, 1/s, bytes; empty for a plain number
+	Name  string  `json:"name"`  // the Kafka setting or scenario key, if there is one
+	Value float64 `json:"value"` // value in base units
+	Unit  string  `json:"unit"`  // "s", "records", "1/s" or "bytes"; empty if dimensionless
 }
 
-// Sum makes a bound of terms. Without any it is 0, and why says for what reason.
-func Sum(metric, unit, why string, terms []Term) Bound {
+// SumTerms returns the bound that is the sum of terms. Without terms the bound is 0, and zeroReason
+// explains why.
+func SumTerms(metric, unit, zeroReason string, terms []Term) Bound {
 	b := Bound{Metric: metric, Unit: unit, Known: true, Terms: terms}
 	if len(terms) == 0 {
-		b.Why, b.Terms = why, []Term{}
+		b.Why, b.Terms = zeroReason, []Term{}
 	}
 	for i := range terms {
 		if terms[i].None != "" && b.Known {
@@ -55,8 +58,9 @@ func Sum(metric, unit, why string, terms []Term) Bound {
 	return b
 }
 
-// Exceeded says whether something observed is more than the bound allows; never of a bound that is not known.
-func (b *Bound) Exceeded(observed float64) bool {
-	const rounding = 1e-6 // of sums of nanoseconds as seconds
-	return b.Known && observed > b.Value+rounding
+// IsExceededBy reports whether an observed value is above the bound. It returns false for an
+// unknown bound.
+func (b *Bound) IsExceededBy(observed float64) bool {
+	const tolerance = 1e-6 // rounding error from summing nanoseconds as seconds
+	return b.Known && observed > b.Value+tolerance
 }

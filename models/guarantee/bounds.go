@@ -11,52 +11,53 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Bounds are what a scenario can cost at most in any run: 0 where settings promise that, a figure for brokers that
-// fail once and one at a time, and else nothing.
+// Bounds returns upper bounds on a scenario's loss, duplication and stall metrics over all runs. A
+// bound is 0 if the settings guarantee it, a number if brokers fail once and one at a time, and
+// unknown otherwise.
 func Bounds(spec *scenario.Spec) []Bound {
 	var lost, stall []Term
-	waits, once := true, true
-	for _, w := range writersOf(spec) {
-		lost = append(lost, w.lost(spec)...)
-		if s := w.stall(spec); len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
+	blocksForever, noDuplicates := true, true
+	for _, w := range topicProducersOf(spec) {
+		lost = append(lost, w.lossTerms(spec)...)
+		if s := w.stallTerm(spec); len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
 			stall = []Term{s}
 		}
-		waits = waits && w.Config.MaxBlock == scenario.Forever
-		once = once && w.once(len(spec.Faults) == 0)
+		blocksForever = blocksForever && w.Config.MaxBlock == scenario.Forever
+		noDuplicates = noDuplicates && w.avoidsDuplicates(len(spec.Faults) == 0)
 	}
 	crashes := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash })
 	return []Bound{
-		Sum("records.lost.acked", "records", "no fault of the scenario can take an acknowledged record", lost),
-		never("records.lost.buffer", "producers wait until their buffers have room", waits),
-		never("records.lost.client_crash", "no producer dies", !crashes),
-		never("records.lost.skipped", "groups go on behind what they have processed", keepsPositions(spec)),
-		never("records.duplicated.produced", "no retry writes a record twice", once && len(lost) == 0),
-		never("records.duplicated.consumed", "there is no consumer group", len(spec.Groups) == 0),
-		Sum("produce.stall", "s", "nothing is written", stall),
-		Sum("leaderless.time", "s", "no fault takes a leader's process away", leaderless(spec)),
+		SumTerms("records.lost.acked", "records", "no fault of the scenario can take an acknowledged record", lost),
+		zeroOrUnknown("records.lost.buffer", "producers wait until their buffers have room", blocksForever),
+		zeroOrUnknown("records.lost.client_crash", "no producer dies", !crashes),
+		zeroOrUnknown("records.lost.skipped", "groups go on behind what they have processed", groupsNeverSkip(spec)),
+		zeroOrUnknown("records.duplicated.produced", "no retry writes a record twice", noDuplicates && len(lost) == 0),
+		zeroOrUnknown("records.duplicated.consumed", "there is no consumer group", len(spec.Groups) == 0),
+		SumTerms("produce.stall", "s", "nothing is written", stall),
+		SumTerms("leaderless.time", "s", "no fault takes a leader's process away", leaderlessTerms(spec)),
 	}
 }
 
-// never is a bound of records that is 0, or not known.
-func never(metric, why string, is bool) Bound {
-	if is {
-		return Sum(metric, "records", why, nil)
+// zeroOrUnknown returns a bound of 0 records if isZero is set, and an unknown bound otherwise.
+func zeroOrUnknown(metric, why string, isZero bool) Bound {
+	if isZero {
+		return SumTerms(metric, "records", why, nil)
 	}
-	return Unknown(metric, "records")
+	return UnknownBound(metric, "records")
 }
 
-// Unknown is a bound that only a run can tell.
-func Unknown(metric, unit string) Bound {
-	return Bound{Metric: metric, Unit: unit, None: tells, Terms: []Term{}}
+// UnknownBound returns the bound of a metric that can only be determined by simulation.
+func UnknownBound(metric, unit string) Bound {
+	return Bound{Metric: metric, Unit: unit, None: needsRunReason, Terms: []Term{}}
 }
 
-const tells = "`run` tells"
+const needsRunReason = "`run` tells"
 
-func unknown(of string) Term {
-	return Term{Name: "no bound", Of: of, Formula: "none is computed", Inputs: []Input{}, None: tells}
+func unknownTerm(subject string) Term {
+	return Term{Name: "no bound", Of: subject, Formula: "none is computed", Inputs: []Input{}, None: needsRunReason}
 }
 
-// Assumptions are what bounds rest on.
+// Assumptions returns the assumptions on which the bounds depend, as sentences for a report.
 func Assumptions() []string {
 	return []string{
 		"Until its first fault the cluster is healthy and carries its load: every replica is in sync, and a write is acknowledged within 1 s after its linger.",
@@ -65,118 +66,122 @@ func Assumptions() []string {
 	}
 }
 
-// A Part is a fault of servers, or several that meet, and when everything is in sync again after them.
-type Part struct {
-	Faults []FaultName `json:"faults"`
-	InSync float64     `json:"in_sync"` // s
+// A FaultEpisode is one server fault, or several overlapping ones, together with the time at which
+// all replicas are back in sync.
+type FaultEpisode struct {
+	Faults []FaultRef `json:"faults"`
+	InSync float64    `json:"in_sync"` // time in seconds at which all replicas are back in sync
 }
 
-// Parts are those of a scenario, if there are several.
-func Parts(spec *scenario.Spec) (parts []Part) {
+// FaultEpisodes returns the separate fault episodes of a scenario, or nil if it has fewer than two.
+func FaultEpisodes(spec *scenario.Spec) (episodes []FaultEpisode) {
 	if len(spec.Topics) == 0 {
 		return nil
 	}
-	hits := hitsOf(spec, 0)
-	if len(hits) < 2 {
+	faults := replicaFaultsOf(spec, 0)
+	if len(faults) < 2 {
 		return nil
 	}
-	for _, h := range hits {
-		p := Part{InSync: min(h.InSync, spec.Duration+spec.Drain).Seconds()}
+	for _, h := range faults {
+		p := FaultEpisode{InSync: min(h.InSyncAt, spec.Duration+spec.Drain).Seconds()}
 		for i := range spec.Faults {
-			if f := &spec.Faults[i]; f.Kind.HitsServers() && h.At <= f.At && f.At < h.InSync {
-				p.Faults = append(p.Faults, FaultName{f.Kind.String(), f.At.Seconds()})
+			if f := &spec.Faults[i]; f.Kind.AffectsServers() && h.At <= f.At && f.At < h.InSyncAt {
+				p.Faults = append(p.Faults, FaultRef{f.Kind.String(), f.At.Seconds()})
 			}
 		}
-		parts = append(parts, p)
+		episodes = append(episodes, p)
 	}
-	return parts
+	return episodes
 }
 
-// A writer is who writes to a topic: a producer, or the members of a group that copies what it reads.
-type writer struct {
+// A topicProducer is a producer paired with one topic that it writes to. The producer may belong to
+// a consumer group that forwards records.
+type topicProducer struct {
 	*scenario.Producer
-	topic int
-	share float64 // of its rate that goes there; 0: not known
+	topic     int
+	rateShare float64 // fraction of the producer's rate sent to the topic; 0 if unknown
 }
 
-func writersOf(spec *scenario.Spec) []writer {
-	var all []writer
+func topicProducersOf(spec *scenario.Spec) []topicProducer {
+	var all []topicProducer
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		for _, t := range p.Writes() {
-			all = append(all, writer{p, t, 1 / float64(len(p.Writes()))})
+		for _, t := range p.TopicIndexes() {
+			all = append(all, topicProducer{p, t, 1 / float64(len(p.TopicIndexes()))})
 		}
 		if p.Standby != nil {
-			all = append(all, writer{p, p.Standby.Topic, 0})
+			all = append(all, topicProducer{p, p.Standby.Topic, 0})
 		}
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Writer != nil {
-			all = append(all, writer{g.Writer, *g.Forward, 0})
+			all = append(all, topicProducer{g.Writer, *g.Forward, 0})
 		} else if f := g.Processing.Failing; f != nil && f.Writer != nil {
-			all = append(all, writer{f.Writer, f.Writer.Topic, 0}) // its retry topic is as that one
+			all = append(all, topicProducer{f.Writer, f.Writer.Topic, 0}) // the retry topic is configured like this topic
 		}
 	}
 	return all
 }
 
-// lost is what faults can take of the records that a writer has in a topic.
-func (w *writer) lost(spec *scenario.Spec) (terms []Term) {
+// lossTerms returns one term for each fault that can lose records that the producer wrote to its
+// topic.
+func (w *topicProducer) lossTerms(spec *scenario.Spec) (terms []Term) {
 	t := &spec.Topics[w.topic]
-	if Spares(spec, w.Producer, w.topic) {
+	if PreservesAcked(spec, w.Producer, w.topic) {
 		return nil
 	}
-	config, led, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), w.share > 0 && !givesUp(w.Producer) && w.Arrivals < scenario.AfterAck
-	known = known && !w.Config.Quota.Writes() // what a quota has held back comes faster than any rate of the scenario
+	config, led, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), w.rateShare > 0 && !mayReuseSequences(w.Producer) && w.Arrivals < scenario.AfterAck
+	known = known && !w.Config.Quota.LimitsProducers() // a backlog from quota throttling can exceed any configured rate
 	if w.Keys.Count == 0 {
-		led = float64(ledAtMost(&spec.Clusters[t.Cluster], t))
+		led = float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 	}
-	for _, h := range hitsOf(spec, w.topic) {
-		if known && h.sparesIn(spec, w.topic, w.Config.Acks) {
+	for _, h := range replicaFaultsOf(spec, w.topic) {
+		if known && h.preservesAckedIn(spec, w.topic, w.Config.Acks) {
 			continue
 		}
-		if !known || h.Met || h.Destroys || h.Stopped == t.ReplicationFactor {
-			return []Term{unknown(w.Name)}
+		if !known || h.IsCompound || h.DestroysData || h.StoppedReplicas == t.ReplicationFactor {
+			return []Term{unknownTerm(w.Name)}
 		}
 		risk, from, to := time.Duration(0), spec.Duration, time.Duration(0)
-		for _, x := range h.AtRisk(t.ReplicationFactor, config) {
+		for _, x := range h.RiskWindows(t.ReplicationFactor, config) {
 			if a, b := max(0, x.From), min(x.To, spec.Duration); a < b {
 				risk, from, to = risk+b-a, min(from, a), max(to, b)
 			}
 		}
-		peak := w.share * float64(workload.NewCurve(w.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
-		share := min(1, float64(h.Brokers)*led/float64(t.Partitions))
+		peak := w.rateShare * float64(workload.NewCurve(w.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
+		share := min(1, float64(h.StoppedBrokers)*led/float64(t.Partitions))
 		terms = append(terms, Term{
-			Name: "what the next leader may lack", Of: w.Name, Fault: h.name(),
+			Name: "what the next leader may lack", Of: w.Name, Fault: h.faultRef(),
 			Formula: "peak rate × share that the broker leads × time at risk: for which a replica in sync may be behind, again when the broker returns, and a pause",
-			Inputs:  []Input{{"peak rate", peak, "1/s"}, {"share", share, "ratio"}, lasting("time at risk", risk), lasting("a replica may be behind", Behind(config))},
+			Inputs:  []Input{{"peak rate", peak, "1/s"}, {"share", share, "ratio"}, durationInput("time at risk", risk), durationInput("a replica may be behind", MaxFollowerLag(config))},
 			Result:  math.Ceil(peak * share * risk.Seconds()),
 		})
 	}
 	return terms
 }
 
-// once reports whether nothing that the writer sends again is written twice: a client that gives a batch up begins
-// its sequence numbers anew.
-func (w *writer) once(calm bool) bool {
-	p, c := producerOf(w.Producer), &w.Config
-	patient := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || calm && !c.Quota.Writes() && c.DeliveryTimeout >= time.Minute)
-	return retries(&p)[0].Level > 0 && (patient || !c.Idempotence)
+// avoidsDuplicates reports whether the producer's retries never write a record twice. An idempotent
+// producer qualifies only if it never abandons a batch, because that resets its sequence numbers.
+func (w *topicProducer) avoidsDuplicates(faultFree bool) bool {
+	p, c := producerTraitsOf(w.Producer), &w.Config
+	retriesIndefinitely := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || faultFree && !c.Quota.LimitsProducers() && c.DeliveryTimeout >= time.Minute)
+	return retryGuarantees(&p)[0].Level > 0 && (retriesIndefinitely || !c.Idempotence)
 }
 
-// keepsPositions reports whether every group goes on where it was, whatever the scenario breaks.
-func keepsPositions(spec *scenario.Spec) bool {
+// groupsNeverSkip reports whether every consumer group resumes without skipping records under all
+// faults of the scenario.
+func groupsNeverSkip(spec *scenario.Spec) bool {
 	if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Switch != nil }) {
 		return false
 	}
 	for i := range spec.Groups {
-		g, f := groupOf(&spec.Groups[i]), spec.Groups[i].Processing.Failing
-		if commits(&g).Level == 0 || !g.earliest || f != nil && (f.Then == scenario.Skip || f.Last == scenario.Skip) {
+		g, f := groupTraitsOf(&spec.Groups[i]), spec.Groups[i].Processing.Failing
+		if commitGuarantee(&g).Level == 0 || !g.resetEarliest || f != nil && (f.Then == scenario.Skip || f.Last == scenario.Skip) {
 			return false
 		}
 		for _, t := range spec.Groups[i].Topics {
-			for _, h := range hitsOf(spec, t) {
-				if !h.sparesIn(spec, t, scenario.AcksAll) {
+			for _, h := range replicaFaultsOf(spec, t) {
+				if !h.preservesAckedIn(spec, t, scenario.AcksAll) {
 					return false
 				}
 			}
@@ -185,82 +190,85 @@ func keepsPositions(spec *scenario.Spec) bool {
 	return true
 }
 
-// stall is how long a partition may take no writes when a broker has crashed or was stopped: until others lead, and
-// clients know it. For how long they wait for one that says nothing is no sum.
-func (w *writer) stall(spec *scenario.Spec) Term {
-	t, c, longest := &spec.Topics[w.topic], &w.Config, unknown(w.Name)
-	needs := 1
+// stallTerm bounds how long a partition rejects writes after a broker crashes or stops: until new
+// leaders are elected and clients have refreshed their metadata. The term is unknown for a paused
+// broker, because no simple sum gives the time that clients wait for an unresponsive broker.
+func (w *topicProducer) stallTerm(spec *scenario.Spec) Term {
+	t, c, longest := &spec.Topics[w.topic], &w.Config, unknownTerm(w.Name)
+	requiredReplicas := 1
 	if c.Acks == scenario.AcksAll {
-		needs = t.EffectiveMinISR()
+		requiredReplicas = t.EffectiveMinISR()
 	}
-	for _, h := range hitsOf(spec, w.topic) {
-		if h.Kind == scenario.BrokerPause || !h.oneBroker(spec, t) || t.ReplicationFactor-1 < needs || c.Quota.Writes() {
-			return unknown(w.Name)
+	for _, h := range replicaFaultsOf(spec, w.topic) {
+		if h.Kind == scenario.BrokerPause || !h.isSingleBrokerOutage(spec, t) || t.ReplicationFactor-1 < requiredReplicas || c.Quota.LimitsProducers() {
+			return unknownTerm(w.Name)
 		}
-		in := append(takeover(spec, t.Cluster), lasting("metadata and back-offs of the client", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
-			lasting("linger.ms", c.Linger), lasting("a write", step))
-		if sum := total(in); sum > longest.Result {
-			longest = Term{Name: "until others lead and clients know it", Of: w.Name, Fault: h.name(), Formula: "the sum", Inputs: in, Result: sum}
+		in := append(failoverDelays(spec, t.Cluster), durationInput("metadata and back-offs of the client", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
+			durationInput("linger.ms", c.Linger), durationInput("a write", maxStepTime))
+		if sum := sumInputs(in); sum > longest.Result {
+			longest = Term{Name: "until others lead and clients know it", Of: w.Name, Fault: h.faultRef(), Formula: "the sum", Inputs: in, Result: sum}
 		}
 	}
 	return longest
 }
 
-// oneBroker reports whether a hit is one broker that stops and has all that it had, while the controllers keep their majority.
-func (h *Hit) oneBroker(spec *scenario.Spec, t *scenario.Topic) bool {
-	c := clusterOf(&spec.Clusters[t.Cluster])
-	return !h.Met && !h.Destroys && h.Brokers == 1 && c.brokersAway > 0
+// isSingleBrokerOutage reports whether the fault stops exactly one broker, without data loss, while
+// the controllers keep their majority.
+func (h *ReplicaFault) isSingleBrokerOutage(spec *scenario.Spec, t *scenario.Topic) bool {
+	c := clusterTraitsOf(&spec.Clusters[t.Cluster])
+	return !h.IsCompound && !h.DestroysData && h.StoppedBrokers == 1 && c.maxBrokersDown > 0
 }
 
-func (h *Hit) name() *FaultName { return &FaultName{h.Kind.String(), h.At.Seconds()} }
+func (h *ReplicaFault) faultRef() *FaultRef { return &FaultRef{h.Kind.String(), h.At.Seconds()} }
 
-// leaderless is how long partitions have a leader whose process is gone.
-func leaderless(spec *scenario.Spec) (terms []Term) {
+// leaderlessTerms bounds how long partitions have a leader whose process is down.
+func leaderlessTerms(spec *scenario.Spec) (terms []Term) {
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
-		for _, h := range hitsOf(spec, i) {
-			if !h.oneBroker(spec, t) || t.ReplicationFactor == 1 {
-				return []Term{unknown(t.Name)}
+		for _, h := range replicaFaultsOf(spec, i) {
+			if !h.isSingleBrokerOutage(spec, t) || t.ReplicationFactor == 1 {
+				return []Term{unknownTerm(t.Name)}
 			}
 			if h.Kind == scenario.BrokerPause || h.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown {
 				continue
 			}
-			in, led := takeover(spec, t.Cluster), float64(ledAtMost(&spec.Clusters[t.Cluster], t))
+			in, led := failoverDelays(spec, t.Cluster), float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 			terms = append(terms, Term{
-				Name: "until others lead", Of: t.Name, Fault: h.name(), Formula: "partitions that a broker leads × the sum of the times",
-				Inputs: append([]Input{{"partitions", led, ""}}, in...), Result: led * total(in),
+				Name: "until others lead", Of: t.Name, Fault: h.faultRef(), Formula: "partitions that a broker leads × the sum of the times",
+				Inputs: append([]Input{{"partitions", led, ""}}, in...), Result: led * sumInputs(in),
 			})
 		}
 	}
 	return terms
 }
 
-// step is the longest that anything takes that nothing holds up: the commit of a metadata record and its way to
-// every broker, a request that is answered.
-const step = time.Second
+// maxStepTime is the assumed upper limit on one unobstructed step, such as committing a metadata
+// record and propagating it to every broker, or answering a request.
+const maxStepTime = time.Second
 
-// takeover is how long a broker that has crashed is still taken for a leader.
+// failoverDelays returns the delays that add up to the time for which a crashed broker is still
+// considered a leader.
 //
 // Source: kafka.md A.8 (ReplicationControlManager.maybeFenceOneStaleBroker), A.12.
-func takeover(spec *scenario.Spec, cluster int) []Input {
+func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 	c := &spec.Clusters[cluster]
 	b, partitions := &c.Config, c.Config.OffsetsPartitions
 	for i := range spec.Topics {
 		partitions += spec.Topics[i].Partitions
 	}
 	in := []Input{
-		lasting("broker.session.timeout.ms", b.SessionTimeout), lasting("check for silent brokers", controller.StaleCheckPeriod(b.SessionTimeout)),
-		lasting("commit and its way", step), lasting("partitions taken one by one", time.Duration(partitions)*10*time.Millisecond),
+		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for silent brokers", controller.StaleCheckPeriod(b.SessionTimeout)),
+		durationInput("commit and its way", maxStepTime), durationInput("partitions taken one by one", time.Duration(partitions)*10*time.Millisecond),
 	}
-	if c.Controllers == 0 { // it may have been the active one
-		in = append(in, lasting("a successor of the controller", 3*b.QuorumFetchTimeout+4*b.QuorumElectionTimeout))
+	if c.Controllers == 0 { // the crashed broker may have been the active controller
+		in = append(in, durationInput("a successor of the controller", 3*b.QuorumFetchTimeout+4*b.QuorumElectionTimeout))
 	}
 	return in
 }
 
-func lasting(name string, d time.Duration) Input { return Input{name, d.Seconds(), "s"} }
+func durationInput(name string, d time.Duration) Input { return Input{name, d.Seconds(), "s"} }
 
-func total(inputs []Input) float64 {
+func sumInputs(inputs []Input) float64 {
 	sum := 0.0
 	for i := range inputs {
 		sum += inputs[i].Value

@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// bounded is a scenario with some faults, and its bounds by their metrics.
-func bounded(t *testing.T, config, faults string) (*scenario.Spec, map[string]Bound) {
+// parseWithBounds parses a scenario with the given producer config and faults, and returns it with
+// its bounds keyed by metric.
+func parseWithBounds(t *testing.T, config, faults string) (*scenario.Spec, map[string]Bound) {
 	t.Helper()
 	spec := mustParse(t, `scenario: bounded
 duration: 24 h
@@ -26,19 +27,20 @@ faults: [`+faults+`]
 }
 
 const (
-	night  = "{at: 1 h, kind: broker_crash, target: random, duration: 10 min}"
-	noon   = "{at: 12 h, kind: broker_crash, target: random, duration: 10 min}"
-	shared = "{at: 12 h 5 min, kind: broker_crash, target: random, duration: 10 min}"
-	chance = "{process: exponential, mtbf: 4000 h, each: broker, kind: broker_crash, duration: 10 min}"
+	crashAtNight     = "{at: 1 h, kind: broker_crash, target: random, duration: 10 min}"
+	crashAtNoon      = "{at: 12 h, kind: broker_crash, target: random, duration: 10 min}"
+	overlappingCrash = "{at: 12 h 5 min, kind: broker_crash, target: random, duration: 10 min}"
+	randomCrashes    = "{process: exponential, mtbf: 4000 h, each: broker, kind: broker_crash, duration: 10 min}"
 )
 
-// TestWhatIsSaidOfFaults: what settings keep is 0, what one broker at a time can take is a sum, and of faults
-// that meet, or come at random, nothing is said.
-func TestWhatIsSaidOfFaults(t *testing.T) {
+// TestAckedLossBoundByFaultPattern checks that the loss bound is 0 if the settings prevent loss, a
+// sum for separate single-broker faults, and unknown for overlapping or random faults.
+func TestAckedLossBoundByFaultPattern(t *testing.T) {
 	t.Parallel()
-	_, one := bounded(t, "acks: 1", night)
-	_, other := bounded(t, "acks: 1", noon)
-	// Replicas may be 57 s behind when a broker dies and when it is back; it leads less than two in 12 partitions.
+	_, one := parseWithBounds(t, "acks: 1", crashAtNight)
+	_, other := parseWithBounds(t, "acks: 1", crashAtNoon)
+	// Replicas may lag by 57 s both when the broker crashes and when it returns. The broker leads
+	// less than 2/12 of the partitions.
 	if got := other["records.lost.acked"].Value; got < 200e3/12*2*57 || got > 200e3/6*2*61 {
 		t.Errorf("a crash at noon can take %g records", got)
 	}
@@ -48,22 +50,22 @@ func TestWhatIsSaidOfFaults(t *testing.T) {
 		lost           float64
 	}{
 		{"acks: 1", "", true, 0},
-		{"acks: 1", night + ", " + noon, true, one["records.lost.acked"].Value + other["records.lost.acked"].Value},
-		{"acks: 1", noon + ", " + shared, false, 0},
-		{"acks: 1", chance, false, 0},
-		{"acks: all", chance, false, 0},
-		{"acks: all", noon + ", " + shared, true, 0},
+		{"acks: 1", crashAtNight + ", " + crashAtNoon, true, one["records.lost.acked"].Value + other["records.lost.acked"].Value},
+		{"acks: 1", crashAtNoon + ", " + overlappingCrash, false, 0},
+		{"acks: 1", randomCrashes, false, 0},
+		{"acks: all", randomCrashes, false, 0},
+		{"acks: all", crashAtNoon + ", " + overlappingCrash, true, 0},
 		{"acks: all", "{at: 1 h, kind: rack_loss, target: rack 1}", true, 0},
 		{"acks: all", "{at: 1 h, kind: disk_loss, target: broker 1}, {at: 1 h, kind: disk_loss, target: broker 2}", false, 0},
 		{"acks: all", "{at: 1 h, kind: broker_crash, target: each}", false, 0},
 		{"acks: 0", "{at: 1 h, kind: broker_crash, target: each}", true, 0},
 	} {
-		spec, all := bounded(t, c.config, c.faults)
+		spec, all := parseWithBounds(t, c.config, c.faults)
 		b := all["records.lost.acked"]
 		if b.Known != c.known || math.Abs(b.Value-c.lost) > 1e-6 || b.Known == strings.Contains(b.None, "run") {
 			t.Errorf("%s, %s: %+v, want %v and %g", c.config, c.faults, b, c.known, c.lost)
 		}
-		if spares := Spares(spec, &spec.Producers[0], 0); spares != (c.known && c.lost == 0) {
+		if spares := PreservesAcked(spec, &spec.Producers[0], 0); spares != (c.known && c.lost == 0) {
 			t.Errorf("%s, %s: spared %v", c.config, c.faults, spares)
 		}
 	}

@@ -11,10 +11,10 @@ import (
 
 // A Change is a guarantee whose level differs between two setups.
 type Change struct {
-	Kind     string
-	Subjects []string // the topics and clients that it affects
-	Words    string   // what holds now, the settings responsible, and what held before
-	Settings []string // the settings responsible, as in acks=1
+	Kind        string
+	Subjects    []string // the topics and clients that the change affects
+	Description string   // the new guarantee, the settings responsible, and the old guarantee
+	Settings    []string // the settings responsible, as in acks=1
 }
 
 // A Diff is the result of comparing two setups.
@@ -24,40 +24,40 @@ type Diff struct {
 	Producers, Groups []Pair
 }
 
-// Riskier reports whether a changed scenario weakens a guarantee against the loss of records.
-func Riskier(before, after *scenario.Spec) bool {
+// IsRiskier reports whether a changed scenario weakens a guarantee against the loss of records.
+func IsRiskier(before, after *scenario.Spec) bool {
 	was, is := NewSetup(before), NewSetup(after)
-	diff := Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnyLikeness))
+	diff := Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnySimilarity))
 	return slices.ContainsFunc(diff.Weaker, func(c Change) bool {
-		return slices.Contains([]string{Copies, RacksLost, OnDisk, CleanLeaders, NoneSkipped, FromPosition}, c.Kind)
+		return slices.Contains([]string{AckedReplicas, RackLossTolerance, PowerLossSafety, CleanElections, NoSkippedRecords, OffsetReset}, c.Kind)
 	})
 }
 
 // Compare compares the guarantees of each pair of topics, and of the producers and groups that use
 // them. Clients are paired by name, workload and settings, so a rename does not hide a change.
 func Compare(before, after *Setup, topics []Pair) Diff {
-	c := comparison{before: before, after: after, topics: topics, at: map[string]int{}, writeCache: map[writePair][]delta{}}
+	c := comparison{before: before, after: after, topics: topics, indexByDescription: map[string]int{}, writeCache: map[writeCacheKey][]delta{}}
 	for _, t := range topics {
 		c.compareTopics(t)
 	}
 	c.compareWrites()
 	c.compareReads()
-	c.compareSubscriptions(slices.Concat(topics, c.moves))
-	order := append(kinds(), Subscription, Compaction, RetentionTime, RetentionBytes)
+	c.compareSubscriptions(slices.Concat(topics, c.producerMoves))
+	order := append(allKinds(), Subscription, Compaction, RetentionTime, RetentionBytes)
 	slices.SortStableFunc(c.deltas, func(a, b delta) int { return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)) })
 	for _, d := range c.deltas {
-		if d.Subjects = distinct(d.Subjects); d.weaker {
+		if d.Subjects = dedupe(d.Subjects); d.isWeaker {
 			c.diff.Weaker = append(c.diff.Weaker, d.Change)
 		} else {
 			c.diff.Stronger = append(c.diff.Stronger, d.Change)
 		}
 	}
-	c.diff.Producers, c.diff.Groups = distinct(c.diff.Producers), distinct(c.diff.Groups)
+	c.diff.Producers, c.diff.Groups = dedupe(c.diff.Producers), dedupe(c.diff.Groups)
 	return c.diff
 }
 
-// distinct removes repeated values and keeps the order of the others.
-func distinct[T comparable](values []T) []T {
+// dedupe removes repeated values and keeps the order of the others.
+func dedupe[T comparable](values []T) []T {
 	seen := map[T]bool{}
 	return slices.DeleteFunc(values, func(v T) bool {
 		repeated := seen[v]
@@ -66,35 +66,35 @@ func distinct[T comparable](values []T) []T {
 	})
 }
 
-// A delta is a change with its direction.
+// A delta is a Change together with its direction: weaker or stronger.
 type delta struct {
-	weaker bool
+	isWeaker bool
 	Change
 }
 
-// A writePair has all that the change in a producer's guarantees depends on.
-type writePair struct {
-	was, is           producer
-	wasTopic, isTopic topic
+// A writeCacheKey holds everything that the change in a producer's guarantees depends on.
+type writeCacheKey struct {
+	oldProducer, newProducer producerTraits
+	oldTopic, newTopic       topicTraits
 }
 
 // A comparison collects the changes between two setups.
 type comparison struct {
-	before, after *Setup
-	topics        []Pair
-	moves         []Pair // the old and the new topic of producers that have moved
-	diff          Diff
-	deltas        []delta
-	at            map[string]int // index in deltas by Words
-	writeCache    map[writePair][]delta
+	before, after      *Setup
+	topics             []Pair
+	producerMoves      []Pair // the old and the new topic of producers that have moved
+	diff               Diff
+	deltas             []delta
+	indexByDescription map[string]int // index into deltas, keyed by Change.Description
+	writeCache         map[writeCacheKey][]delta
 }
 
 // record adds a subject to each of the changes. Subjects with the same change share an entry.
 func (c *comparison) record(deltas []delta, subject func() string) {
 	for _, d := range deltas {
-		i, known := c.at[d.Words]
+		i, known := c.indexByDescription[d.Description]
 		if !known {
-			i, c.at[d.Words], c.deltas = len(c.deltas), len(c.deltas), append(c.deltas, d)
+			i, c.indexByDescription[d.Description], c.deltas = len(c.deltas), len(c.deltas), append(c.deltas, d)
 		}
 		c.deltas[i].Subjects = append(c.deltas[i].Subjects, subject())
 	}
@@ -116,31 +116,31 @@ func (c *comparison) topicLabel(t Pair) string {
 // judged for a producer with Kafka's defaults, so that its replication settings are covered too.
 func (c *comparison) compareTopics(t Pair) {
 	was, is := &c.before.topics[t.Before], &c.after.topics[t.After]
-	deltas := deltasOf([]Guarantee{elections(was)}, []Guarantee{elections(is)})
+	deltas := deltasOf([]Guarantee{electionGuarantee(was)}, []Guarantee{electionGuarantee(is)})
 	keepsLoad := c.after.topicItems[t.After].load >= c.before.topicItems[t.Before].load
 	old, now := &c.before.Spec.Topics[t.Before], &c.after.Spec.Topics[t.After]
 	deltas = append(deltas, withCompaction(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
-	if len(c.before.writes.ofTopic[t.Before]) == 0 || len(c.after.writes.ofTopic[t.After]) == 0 {
-		standard := producer{acks: scenario.AcksAll, idempotence: true}
+	if len(c.before.writes.itemsByTopic[t.Before]) == 0 || len(c.after.writes.itemsByTopic[t.After]) == 0 {
+		standard := producerTraits{acks: scenario.AcksAll, idempotence: true}
 		deltas = append(deltas, c.writeDeltas(standard, standard, t)...)
 	}
 	c.record(deltas, func() string { return "topic " + c.topicLabel(t) })
 }
 
 // writeDeltas compares the guarantees of two producers, each for its topic.
-func (c *comparison) writeDeltas(was, is producer, t Pair) []delta {
-	id := writePair{was, is, c.before.topics[t.Before], c.after.topics[t.After]}
+func (c *comparison) writeDeltas(was, is producerTraits, t Pair) []delta {
+	id := writeCacheKey{was, is, c.before.topics[t.Before], c.after.topics[t.After]}
 	deltas, cached := c.writeCache[id]
 	if cached {
 		return deltas
 	}
 	deltas = deltasOf(c.before.writeGuarantees(was, t.Before), c.after.writeGuarantees(is, t.After))
 	// With min.insync.replicas=1, acks=all guarantees no more than acks=1, but loses far fewer records.
-	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d delta) bool { return d.Kind == Copies }) {
+	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d delta) bool { return d.Kind == AckedReplicas }) {
 		setting := acksSetting(is.acks)
 		deltas = append(deltas, delta{true, Change{
-			Kind: Copies, Settings: []string{setting},
-			Words: "the leader acknowledges a record without waiting for its in-sync followers (" + setting + "); before: " + acksSetting(was.acks),
+			Kind: AckedReplicas, Settings: []string{setting},
+			Description: "the leader acknowledges a record without waiting for its in-sync followers (" + setting + "); before: " + acksSetting(was.acks),
 		}})
 	}
 	c.writeCache[id] = deltas
@@ -155,12 +155,12 @@ func (c *comparison) compareWrites() {
 	}
 	for _, p := range matchClients(was, is, c.topics) {
 		paired[p.After] = true
-		clients, t := Pair{was.client[p.Before], is.client[p.After]}, Pair{was.topic[p.Before], is.topic[p.After]}
+		clients, t := Pair{was.clientIndex[p.Before], is.clientIndex[p.After]}, Pair{was.topicIndex[p.Before], is.topicIndex[p.After]}
 		if clients.Before < len(c.before.Spec.Producers) && clients.After < len(c.after.Spec.Producers) {
 			c.diff.Producers = append(c.diff.Producers, clients)
 		}
 		if !compared[t] { // the producer has moved to another topic
-			compared[t], c.moves = true, append(c.moves, t)
+			compared[t], c.producerMoves = true, append(c.producerMoves, t)
 			c.compareTopics(t)
 		}
 		c.record(c.writeDeltas(c.before.producers[clients.Before], c.after.producers[clients.After], t), func() string {
@@ -170,15 +170,15 @@ func (c *comparison) compareWrites() {
 	// A new producer weakens a topic if it has a weaker guarantee than every earlier one. Availability
 	// is exempt: a new acks=all producer does not stop the acks=1 producers from writing.
 	c.compareAdded(was, is, paired, func(old, added int, t Pair) []delta {
-		deltas := c.writeDeltas(c.before.producers[was.client[old]], c.after.producers[is.client[added]], t)
-		return slices.DeleteFunc(slices.Clone(deltas), func(d delta) bool { return d.Kind == BrokersAway || d.Kind == RacksAway })
+		deltas := c.writeDeltas(c.before.producers[was.clientIndex[old]], c.after.producers[is.clientIndex[added]], t)
+		return slices.DeleteFunc(slices.Clone(deltas), func(d delta) bool { return d.Kind == BrokerOutageTolerance || d.Kind == RackOutageTolerance })
 	}, "%s (new) → %s")
 }
 
 func (c *comparison) compareReads() {
 	was, is := &c.before.reads, &c.after.reads
 	between := func(old, now int) []delta {
-		a, b := &c.before.groups[was.client[old]], &c.after.groups[is.client[now]]
+		a, b := &c.before.groups[was.clientIndex[old]], &c.after.groups[is.clientIndex[now]]
 		if *a == *b {
 			return nil
 		}
@@ -187,30 +187,30 @@ func (c *comparison) compareReads() {
 	paired := make([]bool, len(is.items))
 	for _, p := range matchClients(was, is, c.topics) {
 		paired[p.After] = true
-		c.diff.Groups = append(c.diff.Groups, Pair{was.client[p.Before], is.client[p.After]})
+		c.diff.Groups = append(c.diff.Groups, Pair{was.clientIndex[p.Before], is.clientIndex[p.After]})
 		c.record(between(p.Before, p.After), func() string {
-			return "group " + withFormerName(was.items[p.Before].name, is.items[p.After].name) + " on " + c.after.TopicName(is.topic[p.After])
+			return "group " + withFormerName(was.items[p.Before].name, is.items[p.After].name) + " on " + c.after.TopicName(is.topicIndex[p.After])
 		})
 	}
 	// Groups read independently, so a new one weakens a topic only by ending its at-least-once delivery.
 	c.compareAdded(was, is, paired, func(old, added int, _ Pair) []delta {
 		return slices.DeleteFunc(between(old, added), func(d delta) bool {
-			return d.Kind != NoneSkipped || commits(&c.after.groups[is.client[added]]).Level > 0
+			return d.Kind != NoSkippedRecords || commitGuarantee(&c.after.groups[is.clientIndex[added]]).Level > 0
 		})
 	}, "group %s (new) on %s")
 }
 
 // compareAdded records the guarantees in which a client without a counterpart is weaker than all
 // earlier clients of its topic. The format of the subject takes the client and the topic.
-func (c *comparison) compareAdded(was, is *uses, paired []bool, between func(old, added int, t Pair) []delta, format string) {
+func (c *comparison) compareAdded(was, is *topicClients, paired []bool, between func(old, added int, t Pair) []delta, format string) {
 	for _, t := range c.topics {
-		for _, added := range is.ofTopic[t.After] {
+		for _, added := range is.itemsByTopic[t.After] {
 			if paired[added] {
 				continue
 			}
 			var common []delta
-			for i, old := range was.ofTopic[t.Before] {
-				deltas := slices.DeleteFunc(between(old, added, t), func(d delta) bool { return !d.weaker })
+			for i, old := range was.itemsByTopic[t.Before] {
+				deltas := slices.DeleteFunc(between(old, added, t), func(d delta) bool { return !d.isWeaker })
 				if i == 0 {
 					common = deltas
 				}
@@ -234,18 +234,18 @@ func deltasOf(before, after []Guarantee) []delta {
 	for i := range after {
 		is := &after[i]
 		k := slices.IndexFunc(before, func(g Guarantee) bool { return g.Kind == is.Kind })
-		if k < 0 || before[k].Level == is.Level || single && (is.Kind == RacksLost || is.Kind == OnDisk) {
+		if k < 0 || before[k].Level == is.Level || single && (is.Kind == RackLossTolerance || is.Kind == PowerLossSafety) {
 			continue
 		}
 		was := &before[k]
-		single = single || is.Kind == Copies && min(was.Level, is.Level) < 2
+		single = single || is.Kind == AckedReplicas && min(was.Level, is.Level) < 2
 		settings := slices.DeleteFunc(slices.Clone(is.Settings), func(s string) bool { return slices.Contains(was.Settings, s) })
 		if len(settings) == 0 {
 			settings = is.Settings
 		}
 		out = append(out, delta{is.Level < was.Level, Change{
 			Kind: is.Kind, Settings: settings,
-			Words: fmt.Sprintf("%s (%s); before: %s", is.Words, strings.Join(settings, ", "), was.Words),
+			Description: fmt.Sprintf("%s (%s); before: %s", is.Words, strings.Join(settings, ", "), was.Words),
 		}})
 	}
 	return out

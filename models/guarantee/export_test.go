@@ -6,7 +6,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Parse is for the tests that ask the truth model, which stands on this package.
+// Parse exposes parse to the external tests, which run the batch model. They cannot be internal
+// tests, because the batch model imports this package.
 func Parse(tb testing.TB, source string, set ...string) *scenario.Spec {
 	tb.Helper()
 	return mustParse(tb, source, set...)

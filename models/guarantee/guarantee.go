@@ -1,5 +1,6 @@
-// Package guarantee says by arithmetic what a Kafka setup promises: from settings, placement and
-// racks alone, whatever breaks. Nothing is simulated, and a scenario's faults are not looked at.
+// Package guarantee derives the durability, availability and delivery guarantees of a Kafka setup
+// from its settings, replica placement and racks. The guarantees are computed without a simulation
+// and do not depend on a scenario's faults.
 package guarantee
 
 import (
@@ -11,143 +12,147 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Guarantee is one thing that holds, or at level 0 does not.
+// A Guarantee is one property of a setup. Level 0 means that the property does not hold.
 type Guarantee = result.Guarantee
 
-// The kinds of guarantees. Files have these names.
+// The kinds of guarantees. The values appear in result files.
 const (
-	Copies       = "copies"         // that a record has at least when it is acknowledged; one broker less may be lost for good
-	RacksLost    = "racks.lost"     // racks that may be lost for good without an acknowledged record
-	BrokersAway  = "brokers.away"   // brokers that may be away while records are still acknowledged
-	RacksAway    = "racks.away"     // racks that may be away while records are still acknowledged
-	OnDisk       = "on_disk"        // whether a power cut spares what was acknowledged
-	CleanLeaders = "clean_leaders"  // whether only those are elected that have all committed records
-	NoDuplicates = "no_duplicates"  // whether a retry writes no record twice
-	InOrder      = "in_order"       // whether a retry leaves records in their order
-	NoneSkipped  = "none_skipped"   // what a group skips or repeats when a member dies
-	FromPosition = "from_positions" // what a group skips where it has no position
+	AckedReplicas         = "copies"         // minimum replicas of an acknowledged record; losing one broker fewer is safe
+	RackLossTolerance     = "racks.lost"     // racks that can be lost permanently without losing an acknowledged record
+	BrokerOutageTolerance = "brokers.away"   // brokers that can be down while writes are still acknowledged
+	RackOutageTolerance   = "racks.away"     // racks that can be down while writes are still acknowledged
+	PowerLossSafety       = "on_disk"        // whether acknowledged records survive a power loss
+	CleanElections        = "clean_leaders"  // whether only replicas with all committed records can become leader
+	NoDuplicates          = "no_duplicates"  // whether producer retries never duplicate a record
+	OrderedRetries        = "in_order"       // whether producer retries preserve record order
+	NoSkippedRecords      = "none_skipped"   // what a group skips or reprocesses when a consumer crashes
+	OffsetReset           = "from_positions" // what a group skips in a partition without a committed offset
 )
 
-// kinds are all of them, in the order of a list.
-func kinds() []string {
-	return []string{Copies, RacksLost, BrokersAway, RacksAway, OnDisk, CleanLeaders, NoDuplicates, InOrder, NoneSkipped, FromPosition}
+// allKinds returns the kinds of guarantees in the order in which they are listed.
+func allKinds() []string {
+	return []string{AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections, NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset}
 }
 
-// Of lists what a scenario's setup guarantees as it begins: by kind, the weakest of each first.
-func Of(spec *scenario.Spec) []Guarantee {
-	l := newList()
-	clusters := make([]cluster, len(spec.Clusters))
+// ForScenario returns the guarantees of a scenario's initial setup, sorted by kind and with the
+// weakest of each kind first.
+func ForScenario(spec *scenario.Spec) []Guarantee {
+	l := newListBuilder()
+	clusters := make([]clusterTraits, len(spec.Clusters))
 	for i := range clusters {
-		clusters[i] = clusterOf(&spec.Clusters[i])
+		clusters[i] = clusterTraitsOf(&spec.Clusters[i])
 	}
-	topics, names := make([]topic, len(spec.Topics)), make([]string, len(spec.Topics))
+	topics, names := make([]topicTraits, len(spec.Topics)), make([]string, len(spec.Topics))
 	for i := range topics {
 		t := &spec.Topics[i]
-		topics[i], names[i] = topicOf(t, &clusters[t.Cluster]), t.Name
+		topics[i], names[i] = topicTraitsOf(t, &clusters[t.Cluster]), t.Name
 		if len(clusters) > 1 {
 			names[i] = spec.Clusters[t.Cluster].Name + ":" + t.Name
 		}
 	}
-	names = labelled(names, topics, series)
+	names = collapseNames(names, topics, seriesPattern)
 	for i := range topics {
-		l.add("topic "+names[i], elections(&topics[i]))
+		l.add("topic "+names[i], electionGuarantee(&topics[i]))
 	}
-	l.producers(spec, topics, names, clusters)
-	l.groups(spec)
+	l.addProducers(spec, topics, names, clusters)
+	l.addGroups(spec)
 	return l.sorted()
 }
 
-// producers adds what producers may rely on: by themselves, and for each topic that they write to.
-func (l *list) producers(spec *scenario.Spec, topics []topic, topicNames []string, clusters []cluster) {
-	writers, names := make([]producer, len(spec.Producers)), make([]string, len(spec.Producers))
-	for i := range writers {
-		writers[i], names[i] = producerOf(&spec.Producers[i]), spec.Producers[i].Name
+// addProducers adds each producer's retry guarantees, and its write guarantees for each topic that
+// it writes to.
+func (l *listBuilder) addProducers(spec *scenario.Spec, topics []topicTraits, topicNames []string, clusters []clusterTraits) {
+	producers, names := make([]producerTraits, len(spec.Producers)), make([]string, len(spec.Producers))
+	for i := range producers {
+		producers[i], names[i] = producerTraitsOf(&spec.Producers[i]), spec.Producers[i].Name
 	}
-	names = labelled(names, writers, series)
-	for i := range writers {
-		l.add("producer "+names[i], retries(&writers[i])...)
+	names = collapseNames(names, producers, seriesPattern)
+	for i := range producers {
+		l.add("producer "+names[i], retryGuarantees(&producers[i])...)
 		p := &spec.Producers[i]
-		written := p.Writes()
+		written := p.TopicIndexes()
 		if p.Standby != nil {
 			written = append(slices.Clone(written), p.Standby.Topic)
 		}
-		targets, called := make([]topic, len(written)), make([]string, len(written))
+		targets, labels := make([]topicTraits, len(written)), make([]string, len(written))
 		for k, t := range written {
-			targets[k], called[k] = topics[t], topicNames[t]
+			targets[k], labels[k] = topics[t], topicNames[t]
 		}
-		if len(written) > mostNamed && countDistinct(called) > mostNamed {
-			called = labelled(called, targets, func(string) string { return "*" })
+		if len(written) > maxNamedTopics && countDistinct(labels) > maxNamedTopics {
+			labels = collapseNames(labels, targets, func(string) string { return "*" })
 		}
 		for k := range targets {
-			if subject := names[i] + " → " + called[k]; !l.known[subject] {
+			if subject := names[i] + " → " + labels[k]; !l.seenSubjects[subject] {
 				t := &targets[k]
-				l.add(subject, writes(writers[i].acks, t, &clusters[t.cluster])...)
+				l.add(subject, writeGuaranteesFor(producers[i].acks, t, &clusters[t.clusterIndex])...)
 			}
 		}
 	}
 }
 
-// mostNamed is how many topics of a producer have names of their own: of more the commonest are
-// "*" together.
-const mostNamed = 20
+// maxNamedTopics is the most topics of one producer that are listed by name. Above that, the topics
+// with the most common settings share the label "*".
+const maxNamedTopics = 20
 
 func countDistinct(names []string) int {
 	sorted := slices.Sorted(slices.Values(names))
 	return len(slices.Compact(sorted))
 }
 
-// groups adds what consumer groups may skip or repeat.
-func (l *list) groups(spec *scenario.Spec) {
-	groups, names := make([]group, len(spec.Groups)), make([]string, len(spec.Groups))
+// addGroups adds the guarantees on which records each consumer group may skip or reprocess.
+func (l *listBuilder) addGroups(spec *scenario.Spec) {
+	groups, names := make([]groupTraits, len(spec.Groups)), make([]string, len(spec.Groups))
 	for i := range groups {
-		groups[i], names[i] = groupOf(&spec.Groups[i]), spec.Groups[i].Name
+		groups[i], names[i] = groupTraitsOf(&spec.Groups[i]), spec.Groups[i].Name
 	}
-	names = labelled(names, groups, series)
+	names = collapseNames(names, groups, seriesPattern)
 	for i := range groups {
-		l.add("group "+names[i], commits(&groups[i]), positions(&groups[i]))
+		l.add("group "+names[i], commitGuarantee(&groups[i]), offsetResetGuarantee(&groups[i]))
 	}
 }
 
-// A list is guarantees under construction: those that say the same are one.
-type list struct {
-	all   []Guarantee
-	same  map[string]int  // where in all, by all that they say
-	known map[string]bool // subjects that were added
+// A listBuilder collects guarantees and merges those with identical text into one entry.
+type listBuilder struct {
+	guarantees   []Guarantee
+	indexByText  map[string]int  // index into guarantees, keyed by kind, wording and reason
+	seenSubjects map[string]bool // subjects that have already been added
 }
 
-func newList() *list { return &list{same: map[string]int{}, known: map[string]bool{}} }
+func newListBuilder() *listBuilder {
+	return &listBuilder{indexByText: map[string]int{}, seenSubjects: map[string]bool{}}
+}
 
-// add adds what holds for a subject, once.
-func (l *list) add(subject string, guarantees ...Guarantee) {
-	if l.known[subject] {
+// add adds the guarantees of a subject, unless the subject has already been added.
+func (l *listBuilder) add(subject string, guarantees ...Guarantee) {
+	if l.seenSubjects[subject] {
 		return
 	}
-	l.known[subject] = true
+	l.seenSubjects[subject] = true
 	for _, g := range guarantees {
 		key := g.Kind + "\n" + g.Words + "\n" + g.Why()
-		at, there := l.same[key]
-		if !there {
-			at = len(l.all)
-			l.same[key] = at
-			l.all = append(l.all, g)
+		at, found := l.indexByText[key]
+		if !found {
+			at = len(l.guarantees)
+			l.indexByText[key] = at
+			l.guarantees = append(l.guarantees, g)
 		}
-		l.all[at].Subjects = append(l.all[at].Subjects, subject)
+		l.guarantees[at].Subjects = append(l.guarantees[at].Subjects, subject)
 	}
 }
 
-// sorted are all guarantees, by kind and level.
-func (l *list) sorted() []Guarantee {
-	order := kinds()
-	slices.SortStableFunc(l.all, func(a, b Guarantee) int {
+// sorted returns all guarantees, ordered by kind and level.
+func (l *listBuilder) sorted() []Guarantee {
+	order := allKinds()
+	slices.SortStableFunc(l.guarantees, func(a, b Guarantee) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)), cmp.Compare(a.Level, b.Level))
 	})
-	return l.all
+	return l.guarantees
 }
 
-// labelled gives each thing the label that a list has for it. Of those whose names have one
-// pattern the most that are alike have the pattern, and the others their names: one label means
-// one thing.
-func labelled[T comparable](names []string, things []T, pattern func(name string) string) []string {
+// collapseNames returns a label for each named value. Among the names that share a pattern, those
+// with the most common value are labelled with the pattern and the others keep their names, so each
+// label identifies a single value.
+func collapseNames[T comparable](names []string, values []T, pattern func(name string) string) []string {
 	type kind struct {
 		pattern string
 		thing   T
@@ -156,26 +161,26 @@ func labelled[T comparable](names []string, things []T, pattern func(name string
 	counts := make(map[kind]int)
 	for i, name := range names {
 		patterns[i] = pattern(name)
-		counts[kind{patterns[i], things[i]}]++
+		counts[kind{patterns[i], values[i]}]++
 	}
-	commonest := make(map[string]T)
+	mostCommon := make(map[string]T)
 	for i, p := range patterns {
-		best, there := commonest[p]
-		if !there || counts[kind{p, things[i]}] > counts[kind{p, best}] {
-			commonest[p] = things[i]
+		best, found := mostCommon[p]
+		if !found || counts[kind{p, values[i]}] > counts[kind{p, best}] {
+			mostCommon[p] = values[i]
 		}
 	}
 	labels := slices.Clone(names)
 	for i, p := range patterns {
-		if commonest[p] == things[i] && counts[kind{p, things[i]}] > 1 {
+		if mostCommon[p] == values[i] && counts[kind{p, values[i]}] > 1 {
 			labels[i] = p
 		}
 	}
 	return labels
 }
 
-// series is the pattern of numbered names: events-* of events-7.
-func series(name string) string {
+// seriesPattern replaces the last number in a name with a wildcard: events-7 becomes events-*.
+func seriesPattern(name string) string {
 	const digits = "0123456789"
 	end := strings.LastIndexAny(name, digits) + 1
 	if end == 0 {

@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// shop is a setup in which every guarantee holds.
-const shop = `scenario: shop
+// safeScenario is a scenario in which every guarantee holds.
+const safeScenario = `scenario: shop
 duration: 1 min
 cluster: {brokers: 6, racks: 3, controllers: 3}
 topics: [{name: orders, partitions: 12, replication_factor: 3, config: {min.insync.replicas: 2}}]
@@ -36,65 +36,65 @@ func mustParse(tb testing.TB, source string, set ...string) *scenario.Spec {
 	return spec
 }
 
-func TestEverythingHoldsInAGoodSetup(t *testing.T) {
+func TestAllGuaranteesHoldInSafeSetup(t *testing.T) {
 	t.Parallel()
-	all := Of(mustParse(t, shop))
-	if len(all) != len(kinds()) {
-		t.Errorf("%d guarantees of %d kinds", len(all), len(kinds()))
+	all := ForScenario(mustParse(t, safeScenario))
+	if len(all) != len(allKinds()) {
+		t.Errorf("%d guarantees of %d kinds", len(all), len(allKinds()))
 	}
 	for i := range all {
 		g := &all[i]
-		if _, kept := g.InShort(); !kept || g.Words == "" || len(g.Settings) == 0 {
+		if _, kept := g.Summary(); !kept || g.Words == "" || len(g.Settings) == 0 {
 			t.Errorf("%+v", *g)
 		}
 	}
 }
 
-// TestWhatAChangeCosts: each change has sentences of its own, which name the setting, and none is
-// said of what did not change.
-func TestWhatAChangeCosts(t *testing.T) {
+// TestSettingChangeWeakensOnlyAffectedGuarantees checks that each changed setting is reported with
+// its own description, which names the setting, and that unchanged guarantees are not reported.
+func TestSettingChangeWeakensOnlyAffectedGuarantees(t *testing.T) {
 	t.Parallel()
-	good := mustParse(t, shop)
+	good := mustParse(t, safeScenario)
 	for _, c := range []struct {
-		set, by string
-		kinds   []string
-		words   string
+		set, wantSetting string
+		wantKinds        []string
+		wantText         string
 	}{
-		{"producers.checkout.config.acks=1", "acks=1", []string{Copies, NoDuplicates, InOrder}, "is lost with that broker"},
-		{"topics.orders.replication_factor=2", "replication_factor=2", []string{BrokersAway, RacksAway}, "while a broker is down writes stop"},
-		{"topics.orders.config.min.insync.replicas=1", "min.insync.replicas=1", []string{Copies}, "is lost with that broker"},
-		{"topics.orders.config.unclean.leader.election.enable=true", "unclean.leader.election.enable=true", []string{CleanLeaders}, "they are gone"},
-		{"producers.checkout.config.enable.idempotence=false", "enable.idempotence=false", []string{NoDuplicates, InOrder}, "may be duplicated"},
-		{"cluster.racks=2", "racks=2", []string{RacksLost, RacksAway}, "may take acknowledged records with it"},
-		{"cluster.controllers=1", "controllers=1", []string{RacksAway}, "take the majority of controllers with it"},
-		{"cluster.features.eligible_leader_replicas=false", "eligible_leader_replicas=false", []string{OnDisk}, "come back without its newest records"},
+		{"producers.checkout.config.acks=1", "acks=1", []string{AckedReplicas, NoDuplicates, OrderedRetries}, "is lost with that broker"},
+		{"topics.orders.replication_factor=2", "replication_factor=2", []string{BrokerOutageTolerance, RackOutageTolerance}, "while a broker is down writes stop"},
+		{"topics.orders.config.min.insync.replicas=1", "min.insync.replicas=1", []string{AckedReplicas}, "is lost with that broker"},
+		{"topics.orders.config.unclean.leader.election.enable=true", "unclean.leader.election.enable=true", []string{CleanElections}, "they are gone"},
+		{"producers.checkout.config.enable.idempotence=false", "enable.idempotence=false", []string{NoDuplicates, OrderedRetries}, "may be duplicated"},
+		{"cluster.racks=2", "racks=2", []string{RackLossTolerance, RackOutageTolerance}, "may take acknowledged records with it"},
+		{"cluster.controllers=1", "controllers=1", []string{RackOutageTolerance}, "take the majority of controllers with it"},
+		{"cluster.features.eligible_leader_replicas=false", "eligible_leader_replicas=false", []string{PowerLossSafety}, "come back without its newest records"},
 		{"topics.orders.config.retention.ms=60000", "retention.ms=60000", []string{RetentionTime}, "before: for 7 days"},
 		{"topics.orders.config.retention.bytes=1048576", "retention.bytes=1048576", []string{RetentionBytes}, "up to 1 MiB per partition"},
-		{"consumers.billing.commit=before_processing", "commit=before_processing", []string{NoneSkipped}, "are skipped"},
-		{"consumers.billing.delivery=at_most_once", "delivery=at_most_once", []string{NoneSkipped}, "are skipped"},
-		{"consumers.billing.config.auto.offset.reset=latest", "auto.offset.reset=latest", []string{FromPosition}, "skips what is there"},
+		{"consumers.billing.commit=before_processing", "commit=before_processing", []string{NoSkippedRecords}, "are skipped"},
+		{"consumers.billing.delivery=at_most_once", "delivery=at_most_once", []string{NoSkippedRecords}, "are skipped"},
+		{"consumers.billing.config.auto.offset.reset=latest", "auto.offset.reset=latest", []string{OffsetReset}, "skips what is there"},
 	} {
-		other := mustParse(t, shop, c.set)
-		weaker := compare(good, other).Weaker
+		other := mustParse(t, safeScenario, c.set)
+		weaker := compareSpecs(good, other).Weaker
 		var found []string
 		for _, w := range weaker {
 			found = append(found, w.Kind)
-			if !slices.Contains(w.Settings, c.by) || !strings.Contains(w.Words, c.by) || len(w.Subjects) != 1 {
+			if !slices.Contains(w.Settings, c.wantSetting) || !strings.Contains(w.Description, c.wantSetting) || len(w.Subjects) != 1 {
 				t.Errorf("%s: %s: %+v", c.set, w.Kind, w)
 			}
 		}
-		if !slices.Equal(found, c.kinds) {
-			t.Errorf("%s makes %v weaker, want %v", c.set, found, c.kinds)
-		} else if !strings.Contains(weaker[0].Words, c.words) {
-			t.Errorf("%s: %q, want %q in it", c.set, weaker[0].Words, c.words)
+		if !slices.Equal(found, c.wantKinds) {
+			t.Errorf("%s makes %v weaker, want %v", c.set, found, c.wantKinds)
+		} else if !strings.Contains(weaker[0].Description, c.wantText) {
+			t.Errorf("%s: %q, want %q in it", c.set, weaker[0].Description, c.wantText)
 		}
-		if back := compare(other, good).Stronger; len(back) != len(weaker) {
+		if back := compareSpecs(other, good).Stronger; len(back) != len(weaker) {
 			t.Errorf("%s: taken back it makes %d guarantees stronger, and %d weaker before", c.set, len(back), len(weaker))
 		}
 	}
 }
 
-const many = `scenario: many
+const manyTopicsScenario = `scenario: many
 duration: 1 min
 cluster: {brokers: 6, racks: 3, controllers: 3}
 topics:
@@ -106,44 +106,44 @@ producers:
 consumers: [{group: readers-*, count: 300, topics: [events-*], members: 1, processing: {time: 1 ms}, client: java}]
 `
 
-// TestAlikeSubjectsAreOne, and one that differs from them has its name, before and after.
-func TestAlikeSubjectsAreOne(t *testing.T) {
+// TestIdenticalSubjectsAreCollapsed checks that identical subjects share a wildcard label, and that
+// a subject that differs is listed by name in both directions of a comparison.
+func TestIdenticalSubjectsAreCollapsed(t *testing.T) {
 	t.Parallel()
-	before := Of(mustParse(t, many))
-	if len(before) != len(kinds()) {
-		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(kinds()))
+	before := ForScenario(mustParse(t, manyTopicsScenario))
+	if len(before) != len(allKinds()) {
+		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(allKinds()))
 	}
 	if want := []string{"app-* → events-*", "copier → events-*", "copier → audit"}; !slices.Equal(before[0].Subjects, want) {
 		t.Errorf("subjects %q, want %q", before[0].Subjects, want)
 	}
-	after := mustParse(t, many, "topics.events-7.replication_factor=2")
-	weaker := compare(mustParse(t, many), after).Weaker
+	after := mustParse(t, manyTopicsScenario, "topics.events-7.replication_factor=2")
+	weaker := compareSpecs(mustParse(t, manyTopicsScenario), after).Weaker
 	if len(weaker) != 2 || !slices.Equal(weaker[0].Subjects, []string{"app-7 → events-7", "copier → events-7"}) {
 		t.Fatalf("with another events-7: %+v", weaker)
 	}
-	if stronger := compare(after, mustParse(t, many)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].Subjects, weaker[0].Subjects) {
+	if stronger := compareSpecs(after, mustParse(t, manyTopicsScenario)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].Subjects, weaker[0].Subjects) {
 		t.Errorf("with events-7 as the others again: %+v", stronger)
 	}
 }
 
-func TestARenamedSeriesIsPairedByNumber(t *testing.T) {
+func TestRenamedSeriesIsPairedByNumber(t *testing.T) {
 	t.Parallel()
-	renamed := strings.NewReplacer("events", "orders", "app-", "web-").Replace(many)
-	weaker := compare(mustParse(t, many), mustParse(t, renamed, "producers.web-7.config.acks=1")).Weaker
+	renamed := strings.NewReplacer("events", "orders", "app-", "web-").Replace(manyTopicsScenario)
+	weaker := compareSpecs(mustParse(t, manyTopicsScenario), mustParse(t, renamed, "producers.web-7.config.acks=1")).Weaker
 	if want := []string{"web-7 (was app-7) → orders-7 (was events-7)"}; len(weaker) == 0 || !slices.Equal(weaker[0].Subjects, want) {
 		t.Errorf("got %+v, want the subjects %q", weaker, want)
 	}
 }
 
-func compare(before, after *scenario.Spec) Diff {
+func compareSpecs(before, after *scenario.Spec) Diff {
 	was, is := NewSetup(before), NewSetup(after)
-	return Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnyLikeness))
+	return Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnySimilarity))
 }
 
-// TestOfSeveralClusters: a topic of that name in another cluster is another subject.
-func TestOfSeveralClusters(t *testing.T) {
+func TestSameTopicNameInTwoClustersIsDistinct(t *testing.T) {
 	t.Parallel()
-	all := Of(mustParse(t, `scenario: two
+	all := ForScenario(mustParse(t, `scenario: two
 duration: 1 min
 clusters: {main: {brokers: 3, racks: 3}, spare: {brokers: 3, racks: 3}}
 topics:
@@ -156,7 +156,7 @@ producers: [{name: app, topic: events, cluster: main, rate: 1/s, record_size: 1 
 	}
 }
 
-func BenchmarkOf(b *testing.B) {
+func BenchmarkForScenario(b *testing.B) {
 	var topics strings.Builder
 	for _, first := range "abcdefghij" {
 		for _, second := range "abcdefghij" {
@@ -169,6 +169,6 @@ func BenchmarkOf(b *testing.B) {
 	spec := mustParse(b, "scenario: large\nduration: 1 min\ncluster: {brokers: 60, racks: 3}\ntopics:\n"+topics.String()+
 		"producers: [{name: app, topics: ["+strings.TrimSuffix(names, ", ")+"], rate: 1/s, record_size: 1 KiB, client: java}]\n")
 	for b.Loop() {
-		Of(spec)
+		ForScenario(spec)
 	}
 }

@@ -6,21 +6,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A cluster is what its racks and its controllers let fail.
-type cluster struct {
-	rackOf  []int // of each broker
-	brokers []int // of each rack, the most first; none where no broker names one
-	elr     bool
-	// Brokers and racks that may be away, whichever they are, while the controllers have a
-	// majority.
-	brokersAway, racksAway int
-	controllers            int // as the scenario has it
+// clusterTraits holds the properties of a cluster that guarantees depend on: its racks and the
+// failures that its controller quorum tolerates.
+type clusterTraits struct {
+	rackOf         []int // rack index of each broker
+	brokersPerRack []int // broker count per rack, largest first; empty if no broker has a rack
+	hasELR         bool
+	// The number of arbitrary brokers, and of arbitrary racks, that can be down while the
+	// controllers keep their majority.
+	maxBrokersDown, maxRacksDown int
+	controllers                  int // number of dedicated controllers in the scenario
 }
 
-func clusterOf(c *scenario.Cluster) cluster {
-	out := cluster{brokersAway: len(c.Brokers), elr: c.ELR, controllers: c.Controllers}
+func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
+	out := clusterTraits{maxBrokersDown: len(c.Brokers), hasELR: c.ELR, controllers: c.Controllers}
 	if c.Controllers == 0 {
-		out.brokersAway = (c.Voters() - 1) / 2
+		out.maxBrokersDown = (c.VoterCount() - 1) / 2
 	}
 	racks := c.Racks()
 	if len(racks) == 1 && racks[0] == "" {
@@ -30,20 +31,20 @@ func clusterOf(c *scenario.Cluster) cluster {
 	for i, rack := range racks {
 		number[rack] = i
 	}
-	out.brokers = make([]int, len(racks))
+	out.brokersPerRack = make([]int, len(racks))
 	for i := range c.Brokers {
 		rack := number[c.Brokers[i].Rack]
 		out.rackOf = append(out.rackOf, rack)
-		out.brokers[rack]++
+		out.brokersPerRack[rack]++
 	}
-	slices.SortFunc(out.brokers, descending)
-	var voters []int // of each rack
+	slices.SortFunc(out.brokersPerRack, descending)
+	var voters []int // number of controller voters per rack
 	for _, rack := range slices.Compact(slices.Sorted(slices.Values(c.VoterRacks()))) {
-		voters = append(voters, c.VotersIn(rack))
+		voters = append(voters, c.VoterCountInRack(rack))
 	}
 	slices.SortFunc(voters, descending)
-	for lost, all := 0, c.Voters(); out.racksAway < len(voters); out.racksAway++ {
-		if lost += voters[out.racksAway]; 2*(all-lost) <= all {
+	for lost, all := 0, c.VoterCount(); out.maxRacksDown < len(voters); out.maxRacksDown++ {
+		if lost += voters[out.maxRacksDown]; 2*(all-lost) <= all {
 			break
 		}
 	}
@@ -52,73 +53,76 @@ func clusterOf(c *scenario.Cluster) cluster {
 
 func descending(a, b int) int { return b - a }
 
-// A topic is what guarantees depend on in topics.
-type topic struct {
-	cluster        int
-	copies, minISR int // min.insync.replicas as given: it may be more than there are copies
-	unclean        bool
-	synced         bool // each record, before it is acknowledged
-	placed         bool // by the scenario
-	// So many racks, whichever they are, have fewer copies of each partition than min ISR
-	// together, leave min ISR of them, and leave one.
-	below, leaveISR, leaveOne int
+// topicTraits holds the properties of a topic that guarantees depend on.
+type topicTraits struct {
+	clusterIndex              int
+	replicationFactor, minISR int // minISR is as configured and may exceed the replication factor
+	uncleanElection           bool
+	flushesEachRecord         bool // each record is fsynced before it is acknowledged
+	hasManualAssignment       bool // the scenario assigns the replicas explicitly
+	// The largest number of arbitrary racks that together hold fewer than min ISR replicas of each
+	// partition, whose loss leaves min ISR replicas, and whose loss leaves one replica.
+	racksBelowMinISR, racksLeavingMinISR, racksLeavingOneReplica int
 }
 
-func topicOf(t *scenario.Topic, c *cluster) topic {
-	out := topic{
-		cluster: t.Cluster, copies: t.ReplicationFactor, minISR: t.Config.MinInsyncReplicas,
-		unclean: t.Config.UncleanElection, synced: t.Config.FlushMessages == 1, placed: t.Assignment != nil,
+func topicTraitsOf(t *scenario.Topic, c *clusterTraits) topicTraits {
+	out := topicTraits{
+		clusterIndex: t.Cluster, replicationFactor: t.ReplicationFactor, minISR: t.Config.MinInsyncReplicas,
+		uncleanElection: t.Config.UncleanElection, flushesEachRecord: t.Config.FlushMessages == 1, hasManualAssignment: t.Assignment != nil,
 	}
-	if len(c.brokers) == 0 {
+	if len(c.brokersPerRack) == 0 {
 		return out
 	}
-	held := heldByRacks(t, c)
+	held := maxReplicasInRacks(t, c)
 	for _, n := range held {
-		if n < out.needs() {
-			out.below++
+		if n < out.effectiveMinISR() {
+			out.racksBelowMinISR++
 		}
-		if n <= t.ReplicationFactor-out.needs() {
-			out.leaveISR++
+		if n <= t.ReplicationFactor-out.effectiveMinISR() {
+			out.racksLeavingMinISR++
 		}
 		if n < t.ReplicationFactor {
-			out.leaveOne++
+			out.racksLeavingOneReplica++
 		}
 	}
 	return out
 }
 
-// heldByRacks are how many copies of a partition one rack has at most, two have together, and so on.
-func heldByRacks(t *scenario.Topic, c *cluster) []int {
-	if len(c.brokers) == 0 { // all may be in one
+// maxReplicasInRacks returns a slice whose element i is the most replicas of one partition that any
+// i+1 racks hold together.
+func maxReplicasInRacks(t *scenario.Topic, c *clusterTraits) []int {
+	if len(c.brokersPerRack) == 0 { // without racks, all replicas may be in the same one
 		return []int{t.ReplicationFactor}
 	}
-	held := make([]int, min(len(c.brokers), t.ReplicationFactor)) // by the first 1, 2, … racks of a partition together
+	held := make([]int, min(len(c.brokersPerRack), t.ReplicationFactor)) // replicas in a partition's 1, 2, … fullest racks together
 	if t.Assignment == nil {
-		together(held, striped(c.brokers, t.ReplicationFactor))
+		raiseToPrefixSums(held, stripedPlacement(c.brokersPerRack, t.ReplicationFactor))
 	}
-	var racks, copies []int
+	var racks, perRack []int
 	for _, replicas := range t.Assignment {
-		racks, copies = racks[:0], copies[:0]
+		racks, perRack = racks[:0], perRack[:0]
 		for _, id := range replicas {
 			at := slices.Index(racks, c.rackOf[id-1])
 			if at < 0 {
 				at = len(racks)
-				racks, copies = append(racks, c.rackOf[id-1]), append(copies, 0)
+				racks, perRack = append(racks, c.rackOf[id-1]), append(perRack, 0)
 			}
-			copies[at]++
+			perRack[at]++
 		}
-		slices.SortFunc(copies, descending)
-		together(held, copies)
+		slices.SortFunc(perRack, descending)
+		raiseToPrefixSums(held, perRack)
 	}
 	return held
 }
 
-// needs is how many copies a record has at least when acks=all acknowledges it: its effective
-// min ISR.
-func (t *topic) needs() int { return scenario.EffectiveMinISR(t.minISR, t.copies) }
+// effectiveMinISR returns the minimum number of replicas that have a record when it is acknowledged
+// with acks=all.
+func (t *topicTraits) effectiveMinISR() int {
+	return scenario.EffectiveMinISR(t.minISR, t.replicationFactor)
+}
 
-// together raises what the first racks have together to what they have of one partition.
-func together(held, inRack []int) {
+// raiseToPrefixSums raises each held[i] to at least the sum of inRack[0] through inRack[i].
+func raiseToPrefixSums(held, inRack []int) {
 	sum := 0
 	for i := range held {
 		if i < len(inRack) {
@@ -128,17 +132,18 @@ func together(held, inRack []int) {
 	}
 }
 
-// striped is how many copies of a partition each rack has by Kafka's own placement, the most
-// first: it takes a broker of each rack in turn, as long as it has one
-// (metadata/.../placement/StripedReplicaPlacer.java). Where the turn begins decides who has one
-// copy more, and not how many racks do. brokers has those of each rack, the most first.
-func striped(brokers []int, copies int) []int {
+// stripedPlacement returns the number of a partition's replicas in each rack under Kafka's default
+// placement, largest first. Kafka takes one broker from each rack in turn while the rack has
+// brokers left (metadata/.../placement/StripedReplicaPlacer.java). The starting rack decides which
+// racks get an extra replica, but not how many do. brokers holds the broker count per rack, largest
+// first.
+func stripedPlacement(brokers []int, replicaCount int) []int {
 	held := make([]int, len(brokers))
-	for copies > 0 {
+	for replicaCount > 0 {
 		for i := range held {
-			if held[i] < brokers[i] && copies > 0 {
+			if held[i] < brokers[i] && replicaCount > 0 {
 				held[i]++
-				copies--
+				replicaCount--
 			}
 		}
 	}
@@ -146,25 +151,26 @@ func striped(brokers []int, copies int) []int {
 	return held
 }
 
-// ledAtMost is how many partitions of a topic one broker leads at most. Kafka begins each partition in the next rack,
-// with the next of its brokers: each broker leads its part, but where the numbers of both have a common factor or some
-// racks have no copy. Then one may lead all that its rack does, and of uneven racks everything.
-func ledAtMost(c *scenario.Cluster, t *scenario.Topic) int {
-	racks := clusterOf(c).brokers
+// maxLeadersPerBroker returns the most partitions of a topic that one broker leads. Kafka starts
+// each partition in the next rack, on that rack's next broker, so leaders are spread evenly. If the
+// rack count and the brokers per rack have a common factor, or some racks hold no replica, one
+// broker may lead all of its rack's share. With uneven racks it may lead every partition.
+func maxLeadersPerBroker(c *scenario.Cluster, t *scenario.Topic) int {
+	racks := clusterTraitsOf(c).brokersPerRack
 	if len(racks) == 0 {
 		racks = []int{len(c.Brokers)}
 	}
-	n, each := len(racks), racks[0]
-	common, rest := n, each
+	n, brokersInRack := len(racks), racks[0]
+	gcd, rest := n, brokersInRack
 	for rest > 0 {
-		common, rest = rest, common%rest
+		gcd, rest = rest, gcd%rest
 	}
 	parts := n
 	switch {
-	case t.Assignment != nil || each != racks[n-1]:
+	case t.Assignment != nil || brokersInRack != racks[n-1]:
 		parts = 1
-	case common == 1 && (t.ReplicationFactor >= n || each == 1):
-		parts = n * each
+	case gcd == 1 && (t.ReplicationFactor >= n || brokersInRack == 1):
+		parts = n * brokersInRack
 	}
 	return (t.Partitions + parts - 1) / parts
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestStripedIsKafkasPlacement: every partition that the model places has as many copies in its
-// racks as the closed form says.
-func TestStripedIsKafkasPlacement(t *testing.T) {
+// TestStripedPlacementMatchesController checks that every partition placed by the controller model
+// has the replica counts per rack that the closed form predicts.
+func TestStripedPlacementMatchesController(t *testing.T) {
 	t.Parallel()
 	s := rng.New(1, "guarantee", "placement")
 	for range 300 {
@@ -21,45 +21,45 @@ func TestStripedIsKafkasPlacement(t *testing.T) {
 		for range s.IntN(8) {
 			racks = append(racks, names[s.IntN(len(names))])
 		}
-		copies := 1 + s.IntN(len(racks))
+		replicationFactor := 1 + s.IntN(len(racks))
 		brokers := make([]int, len(names))
 		for _, rack := range racks {
 			brokers[slices.Index(names, rack)]++
 		}
 		slices.SortFunc(brokers, descending)
-		want := striped(brokers, copies)
-		for _, replicas := range controller.PlaceReplicas(racks, 3*len(racks), copies, s.IntN) {
+		want := stripedPlacement(brokers, replicationFactor)
+		for _, replicas := range controller.PlaceReplicas(racks, 3*len(racks), replicationFactor, s.IntN) {
 			held := make([]int, len(names))
 			for _, id := range replicas {
 				held[slices.Index(names, racks[id-1])]++
 			}
 			slices.SortFunc(held, descending)
 			if !slices.Equal(held, want) {
-				t.Fatalf("%d copies on brokers in racks %v: %v has %v a rack, want %v", copies, racks, replicas, held, want)
+				t.Fatalf("%d copies on brokers in racks %v: %v has %v a rack, want %v", replicationFactor, racks, replicas, held, want)
 			}
 		}
 	}
 }
 
-// TestLeadersOfABroker: no placement of Kafka's makes a broker lead more partitions than bounds take, and some
-// placement makes one lead half as many.
-func TestLeadersOfABroker(t *testing.T) {
+// TestMaxLeadersPerBrokerIsTightBound checks that no default placement gives a broker more leaders
+// than the bound, and that some placement reaches half of the bound.
+func TestMaxLeadersPerBrokerIsTightBound(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		racks  string // of the brokers
-		copies int
+		racks             string // one letter per broker, naming its rack
+		replicationFactor int
 	}{{"abc", 3}, {"aaa", 3}, {"abcabc", 3}, {"abcabc", 2}, {"abcabcabc", 3}, {"abab", 2}, {"ababa", 3}, {"ababab", 3}, {"aaaab", 2}, {"abcdef", 2}} {
 		cluster, racks := scenario.Cluster{}, strings.Split(c.racks, "")
 		for i, rack := range racks {
 			cluster.Brokers = append(cluster.Brokers, scenario.Broker{ID: i + 1, Rack: rack})
 		}
 		for _, partitions := range []int{1, 7, 12, 60} {
-			bound := ledAtMost(&cluster, &scenario.Topic{Partitions: partitions, ReplicationFactor: c.copies})
+			bound := maxLeadersPerBroker(&cluster, &scenario.Topic{Partitions: partitions, ReplicationFactor: c.replicationFactor})
 			most := 0
 			for seed := range uint64(500) {
 				stream := rng.New(seed, "topic", "placement")
 				leads := make([]int, len(racks)+1)
-				for _, replicas := range controller.PlaceReplicas(racks, partitions, c.copies, stream.IntN) {
+				for _, replicas := range controller.PlaceReplicas(racks, partitions, c.replicationFactor, stream.IntN) {
 					leads[replicas[0]]++
 					most = max(most, leads[replicas[0]])
 				}

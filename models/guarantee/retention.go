@@ -19,44 +19,45 @@ const (
 	Compaction     = "retention.compaction"
 )
 
-// Retention describes how long and how much each topic retains. Topics with equal limits share an entry.
-func Retention(spec *scenario.Spec) []Guarantee {
-	s := Setup{Spec: spec, clusters: make([]cluster, len(spec.Clusters))}
+// DescribeRetention describes how long and how much each topic retains. Topics with equal limits
+// share an entry.
+func DescribeRetention(spec *scenario.Spec) []Guarantee {
+	s := Setup{Spec: spec, clusters: make([]clusterTraits, len(spec.Clusters))}
 	names, limits := make([]string, len(spec.Topics)), make([]string, len(spec.Topics))
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
-		names[i], limits[i] = s.TopicName(i), "records are retained "+retentionTime(t)
+		names[i], limits[i] = s.TopicName(i), "records are retained "+describeRetentionTime(t)
 		if t.Config.RetentionBytes != scenario.Unbounded {
-			limits[i] += ", " + retentionSize(t)
+			limits[i] += ", " + describeRetentionSize(t)
 		}
 		if compactionSetting(t) != "" {
 			limits[i] += ", but compaction keeps only the latest record of each key"
 		}
 	}
-	l := newList()
-	for i, name := range labelled(names, limits, series) {
+	l := newListBuilder()
+	for i, name := range collapseNames(names, limits, seriesPattern) {
 		l.add("topic "+name, Guarantee{Kind: RetentionTime, Words: limits[i]})
 	}
-	return l.all
+	return l.guarantees
 }
 
-func retentionTime(t *scenario.Topic) string {
+func describeRetentionTime(t *scenario.Topic) string {
 	const day = 24 * time.Hour
 	switch d := t.Config.RetentionTime; {
 	case d == scenario.Forever:
 		return "without a time limit"
 	case d >= day && d%day == 0:
-		return "for " + result.Counted(int(d/day), "day")
+		return "for " + result.Plural(int(d/day), "day")
 	default:
-		return "for " + seconds(d)
+		return "for " + formatDuration(d)
 	}
 }
 
-func retentionSize(t *scenario.Topic) string {
+func describeRetentionSize(t *scenario.Topic) string {
 	if t.Config.RetentionBytes == scenario.Unbounded {
 		return "without a size limit"
 	}
-	return fmt.Sprintf("up to %s per partition in %s", result.Quantity(float64(t.Config.RetentionBytes), "bytes"), result.Counted(t.Partitions, "partition"))
+	return fmt.Sprintf("up to %s per partition in %s", result.FormatQuantity(float64(t.Config.RetentionBytes), "bytes"), result.Plural(t.Partitions, "partition"))
 }
 
 // retentionChanges compares the retention limits of two topics. retention.bytes applies to each
@@ -68,7 +69,7 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []delta {
 	add := func(kind string, weaker bool, setting string, describe func(*scenario.Topic) string) {
 		out = append(out, delta{weaker, Change{
 			Kind: kind, Settings: []string{setting},
-			Words: fmt.Sprintf("records are retained %s (%s); before: %s", describe(after), setting, describe(before)),
+			Description: fmt.Sprintf("records are retained %s (%s); before: %s", describe(after), setting, describe(before)),
 		}})
 	}
 	was, is := &before.Config, &after.Config
@@ -77,7 +78,7 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []delta {
 		if is.RetentionTime == scenario.Forever {
 			ms = -1
 		}
-		add(RetentionTime, is.RetentionTime < was.RetentionTime, fmt.Sprintf("retention.ms=%d", ms), retentionTime)
+		add(RetentionTime, is.RetentionTime < was.RetentionTime, fmt.Sprintf("retention.ms=%d", ms), describeRetentionTime)
 	}
 	total := func(t *scenario.Topic) float64 {
 		if t.Config.RetentionBytes == scenario.Unbounded {
@@ -91,7 +92,7 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []delta {
 		if bytes == scenario.Unbounded {
 			bytes = -1
 		}
-		add(RetentionBytes, weaker, fmt.Sprintf("retention.bytes=%d", bytes), retentionSize)
+		add(RetentionBytes, weaker, fmt.Sprintf("retention.bytes=%d", bytes), describeRetentionSize)
 	}
 	return out
 }
@@ -101,26 +102,26 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []delta {
 //
 // Source: the topic config cleanup.policy in Kafka's documentation.
 func compactionSetting(t *scenario.Topic) string {
-	for i := range t.Others {
-		if s := &t.Others[i]; s.Name == "cleanup.policy" && strings.Contains(s.Value, "compact") {
+	for i := range t.OtherSettings {
+		if s := &t.OtherSettings[i]; s.Name == "cleanup.policy" && strings.Contains(s.Value, "compact") {
 			return s.Name + "=" + s.Value
 		}
 	}
 	return ""
 }
 
-// withCompaction adds a change of compaction to the changes of a topic's retention limits. Was and
-// is are results of compactionSetting.
+// withCompaction adds any change in compaction to the changes of a topic's retention limits. The
+// arguments was and is are the old and new results of compactionSetting.
 func withCompaction(limits []delta, was, is string) []delta {
 	switch {
 	case was == "" && is != "":
 		// cleanup.policy=compact also lifts the limits, which is no improvement if history is discarded.
-		return append(slices.DeleteFunc(limits, func(d delta) bool { return !d.weaker }), delta{true, Change{
+		return append(slices.DeleteFunc(limits, func(d delta) bool { return !d.isWeaker }), delta{true, Change{
 			Kind: Compaction, Settings: []string{is},
-			Words: "compaction discards all but the latest record of each key (" + is + "); before: every record was kept until retention deleted it",
+			Description: "compaction discards all but the latest record of each key (" + is + "); before: every record was kept until retention deleted it",
 		}})
 	case was != "" && is == "":
-		return append(limits, delta{false, Change{Kind: Compaction, Words: "compaction no longer discards the earlier records of a key; before: " + was}})
+		return append(limits, delta{false, Change{Kind: Compaction, Description: "compaction no longer discards the earlier records of a key; before: " + was}})
 	}
 	return limits
 }

@@ -11,17 +11,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestRetriesInTheTruthModel: where no retry writes a record twice, or changes the order, none does
-// when leaders die, freeze or are cut off; where one may, some does.
-func TestRetriesInTheTruthModel(t *testing.T) {
-	effort.Slow(t)
+// TestRetryGuaranteesHoldInBatchModel crashes, pauses and partitions leaders. Setups with a retry
+// guarantee must never duplicate or reorder records, and some setup without the guarantee must do
+// each.
+func TestRetryGuaranteesHoldInBatchModel(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	draw := rng.New(1, "guarantee", "retries")
-	twice, late := 0.0, 0.0
-	for i := range effort.Choose(0, 24, 1000) {
+	duplicated, reordered := 0.0, 0.0
+	for i := range effort.ByTestMode(0, 24, 1000) {
 		client := []string{"java", "franz-go"}[draw.IntN(2)]
 		config := []string{"acks: all", "acks: all, enable.idempotence: false", "acks: 1", "acks: 0", "acks: all, enable.idempotence: false, max.in.flight.requests.per.connection: 1"}[draw.IntN(5)]
-		what := []string{
+		fault := []string{
 			"broker_crash, target: leader of t-0", "broker_pause, target: leader of t-0", "broker_stop, target: leader of t-0",
 			"broker_pause, target: follower of t-0", "partition, between: [[leader of t-0], [rack 1, rack 2, rack 3]]", "network_loss, target: leader of t-0, loss: 60 %",
 		}[draw.IntN(6)]
@@ -34,29 +35,29 @@ topics: [{name: t, partitions: 3, replication_factor: 3, config: {min.insync.rep
 producers: [{name: p, topic: t, rate: 200/s, record_size: 1 KiB, keys: {count: 1000, skew: 0}, client: %s, config: {linger.ms: 0, %s}}]
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.offset.reset: earliest}}]
 faults: [{at: 6 s, kind: %s, duration: %d s}]
-`, client, config, what, 5+draw.IntN(20))
+`, client, config, fault, 5+draw.IntN(20))
 		spec := guarantee.Parse(t, source, fmt.Sprintf("seed=%d", i))
-		plane, err := batch.New(spec)
+		model, err := batch.New(spec)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := plane.NewRunner().Run(context.Background(), 0)
+		r, err := model.NewRunner().Run(context.Background(), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		all := guarantee.Of(spec)
+		all := guarantee.ForScenario(spec)
 		for _, o := range r.Observations {
 			switch {
-			case o.Name == "records.duplicated.produced" && level(all, guarantee.NoDuplicates) == 0:
-				twice += o.Value
-			case o.Name == "records.out_of_order" && level(all, guarantee.InOrder) == 0:
-				late += o.Value
+			case o.Name == "records.duplicated.produced" && weakestLevel(all, guarantee.NoDuplicates) == 0:
+				duplicated += o.Value
+			case o.Name == "records.out_of_order" && weakestLevel(all, guarantee.OrderedRetries) == 0:
+				reordered += o.Value
 			case (o.Name == "records.duplicated.produced" || o.Name == "records.out_of_order") && o.Value > 0:
-				t.Errorf("seed %d, %s, %s, %s: %s is %.0f", i, client, config, what, o.Name, o.Value)
+				t.Errorf("seed %d, %s, %s, %s: %s is %.0f", i, client, config, fault, o.Name, o.Value)
 			}
 		}
 	}
-	if twice == 0 || late == 0 {
-		t.Errorf("where retries promise nothing %.0f records are there twice, and %.0f out of order", twice, late)
+	if duplicated == 0 || reordered == 0 {
+		t.Errorf("where retries promise nothing %.0f records are there twice, and %.0f out of order", duplicated, reordered)
 	}
 }

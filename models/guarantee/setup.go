@@ -12,50 +12,50 @@ import (
 // A Setup indexes a scenario by topic, for comparison with another scenario.
 type Setup struct {
 	Spec       *scenario.Spec
-	clusters   []cluster
-	topics     []topic
-	topicItems []item
-	// producers has the scenario's producers, followed by one entry for each group, which is set if
-	// the group writes its output to a topic.
-	producers     []producer
-	groups        []group
-	writes, reads uses
+	clusters   []clusterTraits
+	topics     []topicTraits
+	topicItems []matchItem
+	// producers holds the scenario's producers, followed by one entry for each consumer group. A
+	// group's entry is set only if the group writes its output to a topic.
+	producers     []producerTraits
+	groups        []groupTraits
+	writes, reads topicClients
 }
 
-// uses lists each combination of a client and a topic that it writes to or reads from.
-type uses struct {
-	items         []item
-	client, topic []int   // of each item
-	ofTopic       [][]int // indices into items
+// topicClients lists each combination of a client and a topic that it writes to or reads from.
+type topicClients struct {
+	items                   []matchItem
+	clientIndex, topicIndex []int   // client and topic of each element of items
+	itemsByTopic            [][]int // indices into items, for each topic
 }
 
-func (u *uses) add(client, topic int, it item) {
-	u.ofTopic[topic] = append(u.ofTopic[topic], len(u.items))
-	u.items, u.client, u.topic = append(u.items, it), append(u.client, client), append(u.topic, topic)
+func (u *topicClients) add(client, topic int, it matchItem) {
+	u.itemsByTopic[topic] = append(u.itemsByTopic[topic], len(u.items))
+	u.items, u.clientIndex, u.topicIndex = append(u.items, it), append(u.clientIndex, client), append(u.topicIndex, topic)
 }
 
-func (u *uses) ofTopics(topics []int) []int {
+func (u *topicClients) itemsOfTopics(topics []int) []int {
 	var all []int
 	for _, t := range topics {
-		all = append(all, u.ofTopic[t]...)
+		all = append(all, u.itemsByTopic[t]...)
 	}
 	return all
 }
 
 // NewSetup indexes a scenario.
 func NewSetup(spec *scenario.Spec) *Setup {
-	s := &Setup{Spec: spec, producers: make([]producer, len(spec.Producers)+len(spec.Groups))}
-	s.writes.ofTopic, s.reads.ofTopic = make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
+	s := &Setup{Spec: spec, producers: make([]producerTraits, len(spec.Producers)+len(spec.Groups))}
+	s.writes.itemsByTopic, s.reads.itemsByTopic = make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
 	for i := range spec.Clusters {
-		s.clusters = append(s.clusters, clusterOf(&spec.Clusters[i]))
+		s.clusters = append(s.clusters, clusterTraitsOf(&spec.Clusters[i]))
 	}
 	for i := range spec.Producers {
 		s.addProducer(i, &spec.Producers[i])
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		s.groups = append(s.groups, groupOf(g))
-		it := item{name: g.Name, stem: stemOf(g.Name), load: float64(g.Members), size: int64(g.Processing.Time), settings: fmt.Sprint(s.groups[i])}
+		s.groups = append(s.groups, groupTraitsOf(g))
+		it := matchItem{name: g.Name, stem: stemOf(g.Name), load: float64(g.Members), size: int64(g.Processing.Time), settings: fmt.Sprint(s.groups[i])}
 		for _, t := range g.Topics {
 			s.reads.add(i, t, it)
 		}
@@ -70,16 +70,16 @@ func NewSetup(spec *scenario.Spec) *Setup {
 }
 
 func (s *Setup) addProducer(index int, p *scenario.Producer) {
-	s.producers[index] = producerOf(p)
+	s.producers[index] = producerTraitsOf(p)
 	peak := p.Rate.Peak
 	for _, point := range p.Rate.Points {
 		peak = max(peak, point.Rate)
 	}
-	it := item{
-		name: p.Name, stem: stemOf(p.Name), load: roundLoad(float64(peak) / float64(len(p.Writes()))),
+	it := matchItem{
+		name: p.Name, stem: stemOf(p.Name), load: roundLoad(float64(peak) / float64(len(p.TopicIndexes()))),
 		size: int64(p.RecordSize.Mean), settings: fmt.Sprint(s.producers[index]),
 	}
-	for _, t := range p.Writes() {
+	for _, t := range p.TopicIndexes() {
 		s.writes.add(index, t, it)
 	}
 	if p.Standby != nil {
@@ -90,24 +90,25 @@ func (s *Setup) addProducer(index int, p *scenario.Producer) {
 
 func (s *Setup) addTopic(index int) {
 	t := &s.Spec.Topics[index]
-	s.topics = append(s.topics, topicOf(t, &s.clusters[t.Cluster]))
-	it := item{name: t.Name, cluster: s.Spec.Clusters[t.Cluster].Name, stem: stemOf(t.Name), size: int64(t.Partitions)}
-	for _, u := range s.writes.ofTopic[index] {
+	s.topics = append(s.topics, topicTraitsOf(t, &s.clusters[t.Cluster]))
+	it := matchItem{name: t.Name, cluster: s.Spec.Clusters[t.Cluster].Name, stem: stemOf(t.Name), size: int64(t.Partitions)}
+	for _, u := range s.writes.itemsByTopic[index] {
 		it.load += s.writes.items[u].load
 	}
 	it.load = roundLoad(it.load)
-	name, settings := func(c *item) string { return c.name }, func(c *item) string { return c.settings }
-	it.writers, it.readers = s.writes.join(index, name), s.reads.join(index, name)
-	own := s.topics[index]
-	own.cluster = 0 // an index, which changes with the order of the clusters
-	it.settings = fmt.Sprint(own, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "", s.writes.join(index, settings), s.reads.join(index, settings))
+	name, settings := func(c *matchItem) string { return c.name }, func(c *matchItem) string { return c.settings }
+	it.producerNames, it.groupNames = s.writes.joinAttribute(index, name), s.reads.joinAttribute(index, name)
+	traits := s.topics[index]
+	traits.clusterIndex = 0 // ignore the index, which depends on the order of the clusters
+	it.settings = fmt.Sprint(traits, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "", s.writes.joinAttribute(index, settings), s.reads.joinAttribute(index, settings))
 	s.topicItems = append(s.topicItems, it)
 }
 
-// join lists the distinct values of an attribute among the clients of a topic.
-func (u *uses) join(topic int, attribute func(*item) string) string {
-	values := make([]string, len(u.ofTopic[topic]))
-	for i, index := range u.ofTopic[topic] {
+// joinAttribute returns the distinct values of an attribute among the clients of a topic, sorted
+// and separated by commas.
+func (u *topicClients) joinAttribute(topic int, attribute func(*matchItem) string) string {
+	values := make([]string, len(u.itemsByTopic[topic]))
+	for i, index := range u.itemsByTopic[topic] {
 		values[i] = attribute(&u.items[index])
 	}
 	slices.Sort(values)
@@ -136,9 +137,11 @@ func (s *Setup) TopicName(index int) string {
 }
 
 // writeGuarantees returns the guarantees of a producer for its writes to a topic.
-func (s *Setup) writeGuarantees(p producer, topic int) []Guarantee {
+func (s *Setup) writeGuarantees(p producerTraits, topic int) []Guarantee {
 	t := &s.topics[topic]
-	return append(writes(p.acks, t, &s.clusters[t.cluster]), retries(&p)...)
+	return append(writeGuaranteesFor(p.acks, t, &s.clusters[t.clusterIndex]), retryGuarantees(&p)...)
 }
 
-func readGuarantees(g *group) []Guarantee { return []Guarantee{commits(g), positions(g)} }
+func readGuarantees(g *groupTraits) []Guarantee {
+	return []Guarantee{commitGuarantee(g), offsetResetGuarantee(g)}
+}

@@ -6,7 +6,8 @@ import "slices"
 const Subscription = "subscription"
 
 // compareSubscriptions records the groups that still exist but do not read a topic to which their
-// records now go, as after a split. It needs the paired groups in c.diff.
+// records now go, for example after a topic split. c.diff.Groups must already hold the paired
+// groups.
 func (c *comparison) compareSubscriptions(topics []Pair) {
 	successors, origins := map[int][]int{}, map[int][]int{}
 	for _, p := range c.diff.Groups {
@@ -17,14 +18,14 @@ func (c *comparison) compareSubscriptions(topics []Pair) {
 		names[c.after.Spec.Groups[i].Name] = true
 	}
 	for _, t := range topics {
-		if len(c.after.writes.ofTopic[t.After]) == 0 {
+		if len(c.after.writes.itemsByTopic[t.After]) == 0 {
 			continue
 		}
 		was := slices.DeleteFunc(c.before.reads.clientsOf(t.Before), func(g int) bool {
 			return len(successors[g]) == 0 && !names[c.before.Spec.Groups[g].Name] // the group was removed
 		})
-		// Groups that are alike may be paired crosswise, so nothing is missing if the topic has enough
-		// groups. Those that came from other topics do not count.
+		// Similar groups may be paired crosswise, so no subscription is missing if the topic still
+		// has enough groups. Groups that moved here from other topics do not count.
 		is := slices.DeleteFunc(c.after.reads.clientsOf(t.After), func(g int) bool { return len(origins[g]) > 0 && !overlaps(origins[g], was) })
 		if len(is) >= len(was) {
 			continue
@@ -35,17 +36,17 @@ func (c *comparison) compareSubscriptions(topics []Pair) {
 		}
 		for _, g := range was {
 			if !overlaps(successors[g], is) {
-				c.record([]delta{{true, Change{Kind: Subscription, Words: words}}}, func() string { return "group " + c.before.Spec.Groups[g].Name })
+				c.record([]delta{{true, Change{Kind: Subscription, Description: words}}}, func() string { return "group " + c.before.Spec.Groups[g].Name })
 			}
 		}
 	}
 }
 
 // clientsOf returns the indices of the clients that use a topic.
-func (u *uses) clientsOf(topic int) []int {
-	clients := make([]int, len(u.ofTopic[topic]))
-	for i, use := range u.ofTopic[topic] {
-		clients[i] = u.client[use]
+func (u *topicClients) clientsOf(topic int) []int {
+	clients := make([]int, len(u.itemsByTopic[topic]))
+	for i, use := range u.itemsByTopic[topic] {
+		clients[i] = u.clientIndex[use]
 	}
 	return clients
 }

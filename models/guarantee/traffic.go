@@ -12,13 +12,13 @@ import (
 
 // A Feed is one producer's traffic into one topic, directly or through groups that forward it.
 type Feed struct {
-	Producer   *scenario.Producer // nil if it is not known
+	Producer   *scenario.Producer // nil if the producer is unknown
 	Topic      int
-	RecordSize float64                              // bytes after compression
-	Records    func(from, to time.Duration) float64 // expected between two times
+	RecordSize float64                              // mean record size in bytes after compression
+	Records    func(from, to time.Duration) float64 // expected number of records between two times
 }
 
-// Feeds returns the feeds of a topic whose rates the scenario states.
+// Feeds returns the feeds of a topic for which the scenario specifies a rate.
 func Feeds(spec *scenario.Spec, topic int) (feeds []Feed) {
 	var follow func(f Feed, depth int)
 	follow = func(f Feed, depth int) {
@@ -44,9 +44,9 @@ func Feeds(spec *scenario.Spec, topic int) (feeds []Feed) {
 				curve = workload.NewCurve(p.Rate, spec.Duration)
 			}
 			until := func(at time.Duration) float64 { return curve.Integral(sim.Time(min(at, spec.Duration))) }
-			return (until(to) - until(from)) / float64(len(p.Writes()))
+			return (until(to) - until(from)) / float64(len(p.TopicIndexes()))
 		}
-		for _, t := range p.Writes() {
+		for _, t := range p.TopicIndexes() {
 			follow(Feed{p, t, float64(p.RecordSize.Mean) * p.Config.CompressionRatio, records}, 0)
 		}
 	}
@@ -59,13 +59,13 @@ func (f *Feed) IsKeyed() bool { return f.Producer != nil && f.Producer.Keys.Coun
 // PartitionShares returns the share of the feed's records that each of its topic's partitions gets.
 func (f *Feed) PartitionShares(partitions int) []float64 {
 	if f.IsKeyed() {
-		return new(workload.Shares).Of(f.Producer.Keys, partitions)
+		return new(workload.PartitionShareCache).SharesFor(f.Producer.Keys, partitions)
 	}
 	return slices.Repeat([]float64{1 / float64(partitions)}, partitions)
 }
 
 // OversizeShare returns the share of a producer's records that are larger than a limit.
 func OversizeShare(p *scenario.Producer, limit unit.Bytes) float64 {
-	sizes := workload.NewSizes(p.RecordSize)
-	return sizes.Above(limit)
+	sizes := workload.NewSizeSampler(p.RecordSize)
+	return sizes.FractionAbove(limit)
 }

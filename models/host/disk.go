@@ -10,83 +10,80 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// MaxStreams is the most brokers that can share a Disk.
+// MaxStreams is the maximum number of brokers that can share a Disk.
 const MaxStreams = 64
 
-// Shares of the available memory at which Linux begins to write dirty pages back
-// in the background, slows writers down, and stops them: vm.dirty_background_ratio,
-// the midpoint, and vm.dirty_ratio (Documentation/admin-guide/sysctl/vm.rst and
-// mm/page-writeback.c of Linux).
+// The dirty fractions of available memory at which Linux starts background writeback
+// (vm.dirty_background_ratio), throttles writers (the midpoint), and blocks them (vm.dirty_ratio).
+// See Documentation/admin-guide/sysctl/vm.rst and mm/page-writeback.c in Linux.
 const (
-	backgroundShare = 0.10
-	throttleShare   = 0.15
-	limitShare      = 0.20
+	dirtyBackgroundRatio = 0.10
+	dirtyThrottleRatio   = 0.15
+	dirtyLimitRatio      = 0.20
 )
 
-// Linux writes pages back that have been dirty for 30 s (vm.dirty_expire_centisecs)
-// and looks for them every 5 s (vm.dirty_writeback_centisecs).
+// Linux writes back pages that have been dirty for 30 s (vm.dirty_expire_centisecs) and checks for
+// them every 5 s (vm.dirty_writeback_centisecs).
 const (
-	expiry        = 30 * time.Second
+	dirtyExpiry   = 30 * time.Second
 	flusherPeriod = 5 * time.Second
-	// expiryWakes is how many wakes of the flusher a page sees before it is due.
-	expiryWakes = int(expiry / flusherPeriod)
+	// wakeupsUntilExpiry is the number of flusher wakeups before a dirty page is written back.
+	wakeupsUntilExpiry = int(dirtyExpiry / flusherPeriod)
 )
 
-// DirtyRoom is how many bytes a machine can append beyond what its disk writes before Linux slows the
-// writers down, beside a steady load in bytes/s.
-func DirtyRoom(h *scenario.Hardware, load float64) float64 {
+// DirtyHeadroom returns how many bytes a machine can append beyond what its disk writes before
+// Linux throttles the writers, given a steady load in bytes/s.
+func DirtyHeadroom(h *scenario.Hardware, load float64) float64 {
 	memory := float64(h.PageCache)
-	return throttleShare*memory - min(backgroundShare*memory, load*expiry.Seconds()/2)
+	return dirtyThrottleRatio*memory - min(dirtyBackgroundRatio*memory, load*dirtyExpiry.Seconds()/2)
 }
 
-// maxPause is the longest that Linux pauses a writer at a time (MAX_PAUSE in
+// maxThrottlePause is the longest single pause that Linux imposes on a writer (MAX_PAUSE in
 // mm/page-writeback.c).
-const maxPause = 200 * time.Millisecond
+const maxThrottlePause = 200 * time.Millisecond
 
-// A Disk is a volume behind a write-back page cache. Appends go to memory and
-// become dirty; dirty bytes flow to the platter in the order in which each
-// stream (the log of one broker) appended them, when there are too many or when
-// they are old. The flow is advanced in closed form when something is asked, and
-// no event is needed. Something asked at an instant before another that was asked
-// about is answered as of that later instant. It is flat: a copy is a fork.
+// A Disk is a volume behind a write-back page cache. Appended bytes go to memory and become dirty.
+// They are written back when too many are dirty or when they expire, in the order in which each
+// stream (the log of one broker) appended them. Writeback is advanced in closed form on each call,
+// so it needs no events. A call with a time earlier than that of a previous call is treated as made
+// at the later time. A Disk holds no pointers, so copying it makes an independent snapshot.
 //
-// What the flow leaves out: the kernel writes file by file and not in the order
-// of appends, so that of two bytes a few seconds apart the later one may be the
-// safer one. Streams that share a disk have what is due written in
-// proportion.
+// The model omits that the kernel writes back file by file rather than in append order, so in
+// reality a byte may be persisted before one appended a few seconds earlier. Streams that share a
+// disk are written back in proportion to their pending bytes.
 type Disk struct {
-	bucket     Bucket  // bytes written; a byte read costs readCost of them
-	readCost   float64 // write rate over read rate
-	slowdown   float64 // ≥ 1: everything takes that many times as long
-	seek       float64 // s, before each read
-	memory     float64 // bytes available for the page cache, all streams
-	streams    int
-	stream     [MaxStreams]stream
-	now        sim.Time
-	nextWake   sim.Time // of the flusher
-	foreground float64  // written-byte equivalents that reads and fsyncs still need
-	throttled  sim.Time // when the last paused writer goes on
-	busy       time.Duration
+	bucket            TokenBucket // counts bytes written; a byte read costs readCost
+	readCost          float64     // write rate divided by read rate
+	slowdown          float64     // factor ≥ 1 by which all disk operations are slowed
+	seekSeconds       float64     // seek time before each read
+	pageCacheBytes    float64     // page cache size for all streams together
+	streamCount       int
+	logs              [MaxStreams]stream
+	now               sim.Time
+	nextFlusherWakeup sim.Time // next time that the kernel flusher runs
+	foregroundWork    float64  // pending reads and fsyncs, as equivalent bytes written
+	throttledUntil    sim.Time // when the last throttled writer resumes
+	busyTime          time.Duration
 }
 
-// A stream is the log of one broker: positions in the order of its appends.
-// synced ≤ due ≤ appended, and ahead ≤ appended − synced.
+// A stream is the log of one broker, tracked as byte positions in append order. Invariants: synced
+// ≤ writebackUpTo ≤ appended, and fsyncedAhead ≤ appended − synced.
 type stream struct {
-	appended float64
-	due      float64 // what is below is being written
-	synced   float64 // what is below is on the platter
-	ahead    float64 // bytes between synced and appended that an fsync has put on the platter
-	cached   float64 // bytes of page cache
-	lost     float64 // position below which nothing is cached, since the machine was lost
-	written  float64 // bytes put on the platter in all
-	// wakes holds appended at the last wakes of the flusher, the oldest first:
-	// what was appended by wakes[0] is 30 s old at the next wake.
-	wakes [expiryWakes]float64
+	appended      float64
+	writebackUpTo float64 // bytes below this position are scheduled for writeback
+	synced        float64 // bytes below this position are on disk
+	fsyncedAhead  float64 // bytes between synced and appended that an fsync has persisted
+	cacheBytes    float64 // this stream's share of the page cache
+	cacheStart    float64 // nothing below this position is cached, after a power loss
+	bytesWritten  float64 // total bytes written to disk
+	// appendedAtWakeups holds the value of appended at recent flusher wakeups, oldest first. Bytes
+	// below the first element are 30 s old at the next wakeup.
+	appendedAtWakeups [wakeupsUntilExpiry]float64
 }
 
-// NewDisk returns an idle, empty disk under brokers that all have the machine h
-// (1 unless they share it), whose flusher wakes at phase and then every 5 s. It
-// panics if h was not validated, or on more than MaxStreams brokers.
+// NewDisk returns an idle, empty disk for the given number of brokers with hardware h; the number
+// is 1 unless they share the disk. The flusher wakes at phase and then every 5 s. NewDisk panics if
+// h was not validated or there are more than MaxStreams brokers.
 func NewDisk(h *scenario.Hardware, brokers int, phase time.Duration) Disk {
 	if brokers < 1 || brokers > MaxStreams {
 		panic(fmt.Sprintf("host: a disk under %d brokers; it must be under 1 to %d", brokers, MaxStreams))
@@ -95,123 +92,119 @@ func NewDisk(h *scenario.Hardware, brokers int, phase time.Duration) Disk {
 		panic(fmt.Sprintf("host: flusher phase %v; it must be 0 to %v", phase, flusherPeriod))
 	}
 	d := Disk{
-		bucket:   NewBucket(float64(h.DiskWrite), float64(h.DiskBurst), float64(h.DiskBurst-h.DiskWrite)*h.DiskCredit.Seconds()),
-		readCost: float64(h.DiskWrite) / float64(h.DiskRead),
-		slowdown: 1,
-		seek:     h.DiskSeek.Seconds(),
-		memory:   float64(h.PageCache) * float64(brokers),
-		streams:  brokers,
-		nextWake: sim.Time(phase),
+		bucket:            NewTokenBucket(float64(h.DiskWrite), float64(h.DiskBurst), float64(h.DiskBurst-h.DiskWrite)*h.DiskCredit.Seconds()),
+		readCost:          float64(h.DiskWrite) / float64(h.DiskRead),
+		slowdown:          1,
+		seekSeconds:       h.DiskSeek.Seconds(),
+		pageCacheBytes:    float64(h.PageCache) * float64(brokers),
+		streamCount:       brokers,
+		nextFlusherWakeup: sim.Time(phase),
 	}
-	for i := range d.stream[:brokers] {
-		d.stream[i].cached = float64(h.PageCache)
+	for i := range d.logs[:brokers] {
+		d.logs[i].cacheBytes = float64(h.PageCache)
 	}
 	return d
 }
 
-// Append adds b bytes to the log of broker s at now and returns when the writer
-// goes on: at once while few bytes are dirty, after a pause beyond the midpoint,
-// and when the disk has made room at the limit. The bytes count as appended at
-// now.
+// Append adds b bytes to the log of broker s at now and returns when the writer can continue:
+// immediately while few bytes are dirty, after a pause above the throttle threshold, and once the
+// disk has made room at the dirty limit. The bytes count as appended at now.
 func (d *Disk) Append(now sim.Time, s int, b unit.Bytes) (done sim.Time) {
 	now = d.advance(now)
-	d.stream[s].appended += float64(b)
-	dirty := d.dirty()
-	d.writeBackground(dirty)
+	d.logs[s].appended += float64(b)
+	dirty := d.dirtyBytes()
+	d.startBackgroundWriteback(dirty)
 	done = now
-	if dirty > throttleShare*d.memory {
-		done = d.pause(now, dirty, float64(b))
+	if dirty > dirtyThrottleRatio*d.pageCacheBytes {
+		done = d.throttleWriter(now, dirty, float64(b))
 	}
 	return done
 }
 
-// pause is when a writer of b bytes goes on while dirty bytes are over the
-// midpoint. Linux lets all writers together write as fast as the disk at the
-// middle between midpoint and limit, twice that at the midpoint and nothing at
-// the limit, and makes each wait its share (balance_dirty_pages). Beyond the
-// limit writers wait until the disk has made room.
-func (d *Disk) pause(now sim.Time, dirty, b float64) sim.Time {
-	limit := limitShare * d.memory
-	room := 2 * (limit - dirty) / (limit - throttleShare*d.memory)
+// throttleWriter returns when a writer of b bytes resumes while dirty bytes exceed the throttle
+// threshold. Linux limits all writers together to twice the disk speed at the threshold, to the
+// disk speed halfway to the dirty limit, and to zero at the limit, and pauses each writer for its
+// share (balance_dirty_pages). Above the limit, writers wait until the disk has made room.
+func (d *Disk) throttleWriter(now sim.Time, dirty, b float64) sim.Time {
+	limit := dirtyLimitRatio * d.pageCacheBytes
+	room := 2 * (limit - dirty) / (limit - dirtyThrottleRatio*d.pageCacheBytes)
 	share := time.Duration(math.MaxInt64)
-	if rate := room * d.speed() / d.slowdown; rate > 0 {
-		share = ceilNanos(min(b/rate, maxPause.Seconds()))
+	if rate := room * d.currentWriteRate() / d.slowdown; rate > 0 {
+		share = ceilNanos(min(b/rate, maxThrottlePause.Seconds()))
 	}
-	if share <= maxPause {
-		d.throttled = max(d.throttled, now).Add(share)
+	if share <= maxThrottlePause {
+		d.throttledUntil = max(d.throttledUntil, now).Add(share)
 	}
 	if dirty > limit {
-		d.throttled = max(d.throttled, now.Add(ceilNanos(d.timeFor(dirty-limit))))
+		d.throttledUntil = max(d.throttledUntil, now.Add(ceilNanos(d.writebackSeconds(dirty-limit))))
 	}
-	return d.throttled
+	return d.throttledUntil
 }
 
-// Fsync forces b dirty bytes of broker s to the platter at now, those of one
-// file, and returns when they are there. latency is the device's own answer
-// time, drawn by the caller. While it is under way SyncedUpTo counts its bytes
-// already: a caller that keeps its own flushed position learns of it at done.
+// Fsync forces b dirty bytes of one file of broker s to disk at now, and returns when they are
+// persisted. latency is the device's response time, drawn by the caller. SyncedUpTo includes the
+// bytes while the fsync is still in progress, so a caller that tracks its own flushed position
+// should update it at done.
 func (d *Disk) Fsync(now sim.Time, s int, b unit.Bytes, latency time.Duration) (done sim.Time) {
 	now = d.advance(now)
-	st := &d.stream[s]
-	amount := min(float64(b), st.dirty())
-	st.ahead += amount
-	st.written += amount
-	if st.dirty() < rounding {
-		st.settle()
+	st := &d.logs[s]
+	amount := min(float64(b), st.dirtyBytes())
+	st.fsyncedAhead += amount
+	st.bytesWritten += amount
+	if st.dirtyBytes() < byteTolerance {
+		st.markClean()
 	}
-	d.foreground += d.stretch() * (amount + latency.Seconds()*d.bucket.Base/d.slowdown)
-	return now.Add(ceilNanos(d.bucket.Time(d.foreground) * d.slowdown))
+	d.foregroundWork += d.contentionFactor() * (amount + latency.Seconds()*d.bucket.Base/d.slowdown)
+	return now.Add(ceilNanos(d.bucket.SecondsFor(d.foregroundWork) * d.slowdown))
 }
 
-// Read reads b bytes that are not cached at now and returns when they are in
-// memory: in turn after other reads and fsyncs, at half speed while dirty pages
-// are being written.
+// Read reads b uncached bytes at now and returns when they are in memory. Reads queue behind other
+// reads and fsyncs, and run at half speed during writeback.
 func (d *Disk) Read(now sim.Time, b unit.Bytes) (done sim.Time) {
 	now = d.advance(now)
-	d.foreground += d.stretch() * (float64(b)*d.readCost + float64(d.seek*d.bucket.Base)/d.slowdown)
-	return now.Add(ceilNanos(d.bucket.Time(d.foreground) * d.slowdown))
+	d.foregroundWork += d.contentionFactor() * (float64(b)*d.readCost + float64(d.seekSeconds*d.bucket.Base)/d.slowdown)
+	return now.Add(ceilNanos(d.bucket.SecondsFor(d.foregroundWork) * d.slowdown))
 }
 
-// Cached reports whether position of broker s (bytes in the order of its
-// appends) is in the page cache: among the last bytes appended that fit, and
-// appended since the machine was last lost.
-func (d *Disk) Cached(s int, position unit.Bytes) bool {
-	st := &d.stream[s]
-	return float64(position) >= max(st.lost, st.appended-st.cached)
+// IsCached reports whether the byte at position in the log of broker s is in the page cache. The
+// cache holds the most recently appended bytes that fit, and nothing from before the last power
+// loss.
+func (d *Disk) IsCached(s int, position unit.Bytes) bool {
+	st := &d.logs[s]
+	return float64(position) >= max(st.cacheStart, st.appended-st.cacheBytes)
 }
 
-// SyncedUpTo is the position up to which the bytes of broker s, in the order in
-// which it appended them, are on the platter at now: what survives if the
-// machine is lost. Beyond it only files that were fsynced survive, which the
-// caller knows.
+// SyncedUpTo returns the position in append order up to which the bytes of broker s are on disk at
+// now and would survive a power loss. Beyond that position only fsynced files survive, which the
+// caller must track.
 func (d *Disk) SyncedUpTo(now sim.Time, s int) unit.Bytes {
 	d.advance(now)
-	return unit.Bytes(d.stream[s].synced)
+	return unit.Bytes(d.logs[s].synced)
 }
 
-// Appended is how many bytes broker s has appended in all.
-func (d *Disk) Appended(s int) unit.Bytes { return unit.Bytes(d.stream[s].appended) }
+// BytesAppended returns the total number of bytes that broker s has appended.
+func (d *Disk) BytesAppended(s int) unit.Bytes { return unit.Bytes(d.logs[s].appended) }
 
-// Dirty is how many appended bytes of broker s are not on the platter at now.
-func (d *Disk) Dirty(now sim.Time, s int) unit.Bytes {
+// DirtyBytes returns how many appended bytes of broker s are not yet on disk at now.
+func (d *Disk) DirtyBytes(now sim.Time, s int) unit.Bytes {
 	d.advance(now)
-	return unit.Bytes(math.Ceil(d.stream[s].dirty()))
+	return unit.Bytes(math.Ceil(d.logs[s].dirtyBytes()))
 }
 
-// Lose drops the page cache of broker s at now, as when its machine loses power:
-// what was not on the platter is gone, and nothing is cached. It returns the
-// position up to which its bytes survive. Positions go on from Appended.
-func (d *Disk) Lose(now sim.Time, s int) (survives unit.Bytes) {
+// LosePower drops the page cache of broker s at now: unsynced bytes are lost and nothing remains
+// cached. It returns the position up to which the broker's bytes survive. Later positions continue
+// from BytesAppended.
+func (d *Disk) LosePower(now sim.Time, s int) (survives unit.Bytes) {
 	survives = d.SyncedUpTo(now, s)
-	st := &d.stream[s]
-	st.settle()
-	st.lost = st.appended
+	st := &d.logs[s]
+	st.markClean()
+	st.cacheStart = st.appended
 	return survives
 }
 
-// Slow makes the disk factor times slower from now on than its profile says; 1
-// is its own speed. It panics if factor is below 1.
-func (d *Disk) Slow(now sim.Time, factor float64) {
+// SetSlowdown makes the disk factor times slower than its profile from now on. A factor of 1
+// restores normal speed, and a factor below 1 panics.
+func (d *Disk) SetSlowdown(now sim.Time, factor float64) {
 	if !(factor >= 1) {
 		panic(fmt.Sprintf("host: a disk %g times slower; the factor must be at least 1", factor))
 	}
@@ -219,14 +212,14 @@ func (d *Disk) Slow(now sim.Time, factor float64) {
 	d.slowdown = factor
 }
 
-// Busy is how long the disk has been working until now.
-func (d *Disk) Busy(now sim.Time) time.Duration {
+// BusyTime returns the total time that the disk has been working up to now.
+func (d *Disk) BusyTime(now sim.Time) time.Duration {
 	d.advance(now)
-	return d.busy
+	return d.busyTime
 }
 
-// Written is how many bytes of broker s have gone to the platter by now.
-func (d *Disk) Written(now sim.Time, s int) unit.Bytes {
+// BytesWritten returns how many bytes of broker s have been written to disk by now.
+func (d *Disk) BytesWritten(now sim.Time, s int) unit.Bytes {
 	d.advance(now)
-	return unit.Bytes(d.stream[s].written)
+	return unit.Bytes(d.logs[s].bytesWritten)
 }

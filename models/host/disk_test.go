@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// testDisk is a small machine: 100 MB/s, 1 GB of page cache, so that background
-// writing begins at 100 MB dirty, pauses at 150 MB and waits at 200 MB.
-func testDisk() *scenario.Hardware {
+// testHardware returns a small machine with a 100 MB/s disk and 1 GB of page cache. Background
+// writeback starts at 100 MB dirty, throttling at 150 MB and blocking at 200 MB.
+func testHardware() *scenario.Hardware {
 	return &scenario.Hardware{
 		Name: "test", Cores: 1, NetworkBase: 1e9, NetworkBurst: 1e9,
 		DiskWrite: 100e6, DiskBurst: 100e6, DiskRead: 200e6, PageCache: unit.GB,
@@ -22,12 +22,12 @@ func testDisk() *scenario.Hardware {
 
 const second = sim.Time(time.Second)
 
-func TestAppendsReachThePlatterByAge(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+func TestExpiredDirtyPagesAreWrittenBack(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	d.Append(1*second, 0, 50*unit.MB)
 	d.Append(6*second, 0, 10*unit.MB)
-	// The flusher wakes at 0, 5, 10, … s. At 35 s the first is older than 30 s (it
-	// was dirty at the wake at 5 s) and is written in half a second; at 40 s the second.
+	// The flusher wakes at 0, 5, 10, … s. The first append was dirty at the 5 s wakeup, so it
+	// expires at 35 s and takes half a second to write. The second append expires at 40 s.
 	for _, c := range []struct {
 		at   sim.Time
 		want unit.Bytes
@@ -42,17 +42,17 @@ func TestAppendsReachThePlatterByAge(t *testing.T) {
 			t.Errorf("synced at %v s: %d, want %d", c.at, got, c.want)
 		}
 	}
-	if got, want := d.Busy(50*second), 600*time.Millisecond; (got - want).Abs() > 10 {
+	if got, want := d.BusyTime(50*second), 600*time.Millisecond; (got - want).Abs() > 10 {
 		t.Errorf("busy for %v, want %v", got, want)
 	}
 }
 
-func TestBackgroundWritingBeginsAtTenPercent(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+func TestBackgroundWritebackStartsAtTenPercentDirty(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	if done := d.Append(1*second, 0, 140*unit.MB); done != 1*second {
 		t.Errorf("an append below the midpoint pauses until %d", done)
 	}
-	// 40 MB too many: written in 0.4 s, then no more until they are old.
+	// The 40 MB above the threshold are written in 0.4 s. The rest waits until it expires.
 	for _, c := range []struct {
 		at   sim.Time
 		want unit.Bytes
@@ -63,12 +63,12 @@ func TestBackgroundWritingBeginsAtTenPercent(t *testing.T) {
 	}
 }
 
-// TestWritersAreHeldToTheDisk: writers that offer 250 MB/s to a disk of 100 MB/s
-// stall once the dirty pages passed the midpoint, after 15 % of the memory ÷ (in −
-// disk) less what the first 10 % take to fill, and then write as fast as the disk
-// with dirty pages halfway between midpoint and limit.
-func TestWritersAreHeldToTheDisk(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+// TestWritersAreThrottledToDiskSpeed offers 250 MB/s to a 100 MB/s disk. The first 10 % of memory
+// fills at the offered rate and the next 5 % at the difference of the rates, and then writers
+// stall. From then on they write at disk speed, with dirty pages halfway between the throttle
+// threshold and the limit.
+func TestWritersAreThrottledToDiskSpeed(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	const chunk = 1 * unit.MB
 	now, stalled := sim.Time(0), sim.Time(0)
 	var at20, at60 unit.Bytes
@@ -78,47 +78,47 @@ func TestWritersAreHeldToTheDisk(t *testing.T) {
 			stalled = now
 		}
 		now = max(done, now+sim.Time(unit.ByteRate(250e6).TimeFor(chunk)))
-		if dirty := d.Dirty(now, 0); dirty > 200*unit.MB+chunk {
+		if dirty := d.DirtyBytes(now, 0); dirty > 200*unit.MB+chunk {
 			t.Fatalf("%d bytes dirty at %d, beyond the limit", dirty, now)
 		}
 		if now < 20*second {
-			at20 = d.Appended(0)
+			at20 = d.BytesAppended(0)
 		}
-		at60 = d.Appended(0)
+		at60 = d.BytesAppended(0)
 	}
-	// 100 MB at 250 MB/s, then 50 MB at 150 MB/s: 0.4 + 0.333 s; a chunk takes 4 ms.
+	// 100 MB at 250 MB/s, then 50 MB at 150 MB/s, take 0.4 + 0.333 s. One chunk takes 4 ms.
 	if want := 733 * time.Millisecond; (stalled.Sub(0) - want).Abs() > 10*time.Millisecond {
 		t.Errorf("first stall at %v, want %v", stalled.Sub(0), want)
 	}
 	if rate := float64(at60-at20) / 40; math.Abs(rate-100e6) > 1e6 {
 		t.Errorf("writers go on at %.4g B/s, want the disk's 100e6 within 1 %%", rate)
 	}
-	if dirty := d.Dirty(now, 0); dirty < 170*unit.MB || dirty > 180*unit.MB {
+	if dirty := d.DirtyBytes(now, 0); dirty < 170*unit.MB || dirty > 180*unit.MB {
 		t.Errorf("%d bytes dirty, want about 175 MB", dirty)
 	}
 }
 
-func TestBeyondTheLimitWritersWait(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+func TestWritersBlockAboveDirtyLimit(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	done := d.Append(0, 0, 300*unit.MB)
 	if want := time.Second; (done.Sub(0) - want).Abs() > 10 {
 		t.Errorf("an append of 100 MB too many goes on after %v, want %v", done.Sub(0), want)
 	}
-	// The next one waits for its own room too.
+	// The next append also waits until there is room for its own bytes.
 	done = d.Append(0, 0, 50*unit.MB)
 	if want := 1500 * time.Millisecond; (done.Sub(0) - want).Abs() > 10 {
 		t.Errorf("the next goes on after %v, want %v", done.Sub(0), want)
 	}
 }
 
-func TestFsync(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+func TestFsyncPersistsDirtyBytesOnce(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	d.Append(0, 0, 10*unit.MB)
 	done := d.Fsync(0, 0, 4*unit.MB, 5*time.Millisecond)
 	if want := 45 * time.Millisecond; (done.Sub(0) - want).Abs() > 10 {
 		t.Errorf("fsync of 4 MB takes %v, want %v", done.Sub(0), want)
 	}
-	// Another file, in turn; asked for more than is dirty, it writes what is.
+	// A second fsync queues behind the first, and writes only the bytes that are dirty.
 	done = d.Fsync(0, 0, 100*unit.MB, 5*time.Millisecond)
 	if want := 110 * time.Millisecond; (done.Sub(0) - want).Abs() > 10 {
 		t.Errorf("the second ends after %v, want %v", done.Sub(0), want)
@@ -126,21 +126,21 @@ func TestFsync(t *testing.T) {
 	if got := d.SyncedUpTo(done, 0); got != 10*unit.MB {
 		t.Errorf("synced %d, want all 10 MB", got)
 	}
-	if got := d.Written(100*second, 0); got != 10*unit.MB {
+	if got := d.BytesWritten(100*second, 0); got != 10*unit.MB {
 		t.Errorf("%d bytes written, want 10 MB: once each", got)
 	}
 }
 
-func TestReadsCompeteWithWriting(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+func TestReadsCompeteWithWriteback(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	d.Append(0, 0, 10*unit.MB)
-	if !d.Cached(0, 0) {
+	if !d.IsCached(0, 0) {
 		t.Error("what was appended last is not in memory")
 	}
 	if done := d.Read(0, 2*unit.MB); done != sim.Time(10*time.Millisecond) {
 		t.Errorf("2 MB at 200 MB/s end at %d", done)
 	}
-	d.Append(second, 0, 120*unit.MB) // 30 MB too many dirty: 0.3 s of writing
+	d.Append(second, 0, 120*unit.MB) // 30 MB above the threshold: 0.3 s of writeback
 	if done := d.Read(second, 2*unit.MB); done != second+sim.Time(20*time.Millisecond) {
 		t.Errorf("beside writing 2 MB end after %v, want twice 10 ms", done.Sub(second))
 	}
@@ -153,28 +153,28 @@ func TestReadsCompeteWithWriting(t *testing.T) {
 	}
 }
 
-func TestPageCacheKeepsTheEnd(t *testing.T) {
-	h := testDisk()
+func TestPageCacheKeepsMostRecentBytes(t *testing.T) {
+	h := testHardware()
 	h.PageCache = 100 * unit.MB
 	d := NewDisk(h, 2, 0)
 	d.Append(0, 0, 150*unit.MB)
-	if d.Cached(0, 49*unit.MB) || !d.Cached(0, 50*unit.MB) || !d.Cached(1, 0) {
+	if d.IsCached(0, 49*unit.MB) || !d.IsCached(0, 50*unit.MB) || !d.IsCached(1, 0) {
 		t.Error("the last 100 MB of each broker are cached, and nothing before")
 	}
-	d.Lose(0, 0)
-	if d.Cached(0, 149*unit.MB) || !d.Cached(0, 150*unit.MB) {
+	d.LosePower(0, 0)
+	if d.IsCached(0, 149*unit.MB) || !d.IsCached(0, 150*unit.MB) {
 		t.Error("after the loss of the machine nothing older is cached")
 	}
 }
 
-func TestMachineLossKeepsWhatIsSynced(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+func TestPowerLossKeepsOnlySyncedBytes(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	d.Append(1*second, 0, 20*unit.MB)
 	d.Append(20*second, 0, 30*unit.MB)
-	if got := d.Lose(36*second, 0); got != 20*unit.MB {
+	if got := d.LosePower(36*second, 0); got != 20*unit.MB {
 		t.Errorf("%d bytes survive, want 20 MB", got)
 	}
-	if d.Dirty(36*second, 0) != 0 || d.Written(100*second, 0) != 20*unit.MB {
+	if d.DirtyBytes(36*second, 0) != 0 || d.BytesWritten(100*second, 0) != 20*unit.MB {
 		t.Error("lost bytes are still written")
 	}
 	d.Append(100*second, 0, unit.MB)
@@ -184,7 +184,7 @@ func TestMachineLossKeepsWhatIsSynced(t *testing.T) {
 }
 
 func TestBurstAndSlowDisk(t *testing.T) {
-	h := testDisk()
+	h := testHardware()
 	h.DiskBurst, h.DiskCredit = 300e6, time.Second
 	d := NewDisk(h, 1, 0)
 	d.Append(0, 0, 200*unit.MB)
@@ -192,24 +192,24 @@ func TestBurstAndSlowDisk(t *testing.T) {
 	if got := d.SyncedUpTo(sim.Time(100*time.Millisecond), 0); got < 30*unit.MB-1 || got > 30*unit.MB {
 		t.Errorf("synced %d after 0.1 s of burst, want 30 MB", got)
 	}
-	d = NewDisk(testDisk(), 1, 0)
-	d.Slow(0, 4)
+	d = NewDisk(testHardware(), 1, 0)
+	d.SetSlowdown(0, 4)
 	d.Append(0, 0, 200*unit.MB)
 	if got := d.SyncedUpTo(second, 0); got < 25*unit.MB-1 || got > 25*unit.MB {
 		t.Errorf("synced %d after 1 s at a quarter of the speed, want 25 MB", got)
 	}
-	d.Slow(second, 1)
+	d.SetSlowdown(second, 1)
 	if got := d.SyncedUpTo(second+second/2, 0); got < 75*unit.MB-1 || got > 75*unit.MB {
 		t.Errorf("synced %d half a second after healing, want 75 MB", got)
 	}
 }
 
-// TestSharedDiskSplitsItsSpeed: two brokers on one disk are written in
-// proportion to what each has.
-func TestSharedDiskSplitsItsSpeed(t *testing.T) {
-	d := NewDisk(testDisk(), 2, 0)
+// TestSharedDiskSplitsThroughputProportionally checks that two brokers on one disk are written back
+// in proportion to their dirty bytes.
+func TestSharedDiskSplitsThroughputProportionally(t *testing.T) {
+	d := NewDisk(testHardware(), 2, 0)
 	d.Append(0, 0, 300*unit.MB)
-	d.Append(0, 1, 100*unit.MB) // 400 MB dirty of 2 GB: 200 MB too many
+	d.Append(0, 1, 100*unit.MB) // 400 MB dirty of 2 GB: 200 MB above the threshold
 	first, other := d.SyncedUpTo(second, 0), d.SyncedUpTo(second, 1)
 	if total := first + other; total < 100*unit.MB-2 || total > 100*unit.MB {
 		t.Errorf("%d bytes in a second, want 100 MB", total)
@@ -219,19 +219,19 @@ func TestSharedDiskSplitsItsSpeed(t *testing.T) {
 	}
 }
 
-// TestDiskProperties: whatever is asked, bytes are conserved, the platter never
-// runs ahead of the appends nor backwards, nothing outlasts 35 s in memory on a
-// disk that keeps up, and asking more often changes nothing.
-func TestDiskProperties(t *testing.T) {
+// TestDiskInvariantsUnderRandomOperations checks that bytes are conserved, that the synced position
+// never passes the appends or moves backwards, that nothing stays dirty for over 35 s on a disk
+// that keeps up, and that extra queries do not change the results.
+func TestDiskInvariantsUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(40) {
 		random := rng.New(seed, "disk", "properties")
 		streams := 1 + random.IntN(3)
-		h := testDisk()
+		h := testHardware()
 		if random.Bernoulli(0.5) {
 			h.DiskBurst, h.DiskCredit = 250e6, 2*time.Second
 		}
 		d := NewDisk(h, streams, random.UniformDuration(0, flusherPeriod))
-		watched := d // a fork that is asked between all others
+		polled := d // a snapshot that also gets extra queries between operations
 		now := sim.Time(0)
 		appended := make([]unit.Bytes, streams)
 		synced := make([]unit.Bytes, streams)
@@ -239,14 +239,14 @@ func TestDiskProperties(t *testing.T) {
 		for range 400 {
 			now = now.Add(random.ExpDuration(time.Duration(1+random.IntN(300)) * time.Millisecond))
 			for i := range streams {
-				watched.SyncedUpTo(now, i)
+				polled.SyncedUpTo(now, i)
 			}
 			s := random.IntN(streams)
 			b := unit.Bytes(random.IntN(20_000_000))
 			switch k := random.IntN(10); {
 			case k < 7:
 				done := d.Append(now, s, b)
-				if other := watched.Append(now, s, b); done.Sub(other).Abs() > 1000 {
+				if other := polled.Append(now, s, b); done.Sub(other).Abs() > 1000 {
 					t.Fatalf("seed %d: an append ends at %d, or at %d if the disk was asked before", seed, done, other)
 				}
 				appended[s] += b
@@ -255,7 +255,7 @@ func TestDiskProperties(t *testing.T) {
 				}
 			case k < 9:
 				done := d.Read(now, b)
-				watched.Read(now, b)
+				polled.Read(now, b)
 				if done <= now || done < doneBefore {
 					t.Fatalf("seed %d: a read at %d ends at %d, the one before at %d", seed, now, done, doneBefore)
 				}
@@ -263,26 +263,26 @@ func TestDiskProperties(t *testing.T) {
 			default:
 				fsyncs = true
 				doneBefore = d.Fsync(now, s, b, time.Millisecond)
-				watched.Fsync(now, s, b, time.Millisecond)
+				polled.Fsync(now, s, b, time.Millisecond)
 			}
 			for i := range streams {
 				got := d.SyncedUpTo(now, i)
-				dirty := d.Dirty(now, i)
-				if got < synced[i] || got > appended[i] || d.Appended(i) != appended[i] {
-					t.Fatalf("seed %d: synced %d after %d, appended %d (%d)", seed, got, synced[i], d.Appended(i), appended[i])
+				dirty := d.DirtyBytes(now, i)
+				if got < synced[i] || got > appended[i] || d.BytesAppended(i) != appended[i] {
+					t.Fatalf("seed %d: synced %d after %d, appended %d (%d)", seed, got, synced[i], d.BytesAppended(i), appended[i])
 				}
-				if sum := d.Written(now, i) + dirty; apart(sum, appended[i]) > 2 {
+				if sum := d.BytesWritten(now, i) + dirty; absDiff(sum, appended[i]) > 2 {
 					t.Fatalf("seed %d: written + dirty = %d, appended %d", seed, sum, appended[i])
 				}
-				if !fsyncs && apart(got+dirty, appended[i]) > 2 {
+				if !fsyncs && absDiff(got+dirty, appended[i]) > 2 {
 					t.Fatalf("seed %d: synced %d + dirty %d, appended %d", seed, got, dirty, appended[i])
 				}
-				if other := watched.SyncedUpTo(now, i); apart(got, other) > 1000 {
+				if other := polled.SyncedUpTo(now, i); absDiff(got, other) > 1000 {
 					t.Fatalf("seed %d: synced %d, or %d if asked more often", seed, got, other)
 				}
 				synced[i] = got
 			}
-			if busy := d.Busy(now); busy > now.Sub(0) {
+			if busy := d.BusyTime(now); busy > now.Sub(0) {
 				t.Fatalf("seed %d: busy for %v of %v", seed, busy, now.Sub(0))
 			}
 		}
@@ -294,10 +294,10 @@ func TestDiskProperties(t *testing.T) {
 	}
 }
 
-func apart(a, b unit.Bytes) unit.Bytes { return max(a-b, b-a) }
+func absDiff(a, b unit.Bytes) unit.Bytes { return max(a-b, b-a) }
 
-func TestLateRequestIsServedNow(t *testing.T) {
-	d := NewDisk(testDisk(), 1, 0)
+func TestLateRequestIsServedAtCurrentDiskTime(t *testing.T) {
+	d := NewDisk(testHardware(), 1, 0)
 	d.Append(0, 0, 10*unit.MB)
 	d.SyncedUpTo(second, 0)
 	done := d.Fsync(second/2, 0, 10*unit.MB, 0)

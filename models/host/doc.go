@@ -1,13 +1,13 @@
-// Package host is the machine under a broker or a client as shared resources:
-// processors (Pool), network links (Link), disks with a write-back page cache
-// (Disk), and all of them for a cluster's brokers (Machines).
+// Package host models the machine under a broker or a client as a set of shared resources: CPU
+// cores (Pool), network links (Link) and disks with a write-back page cache (Disk). Machines
+// combines them for the brokers of a cluster.
 //
-// Each resource is a small flat value that allocates nothing and schedules no events:
-// whoever asks for work at an instant is told at once when it will be done, because
-// what is ahead of it is known (first come, first served) or flows (the page cache).
-// Resources are exact for requests in the order of time; one that is late is served as
-// if it came when its resource was last asked for.
+// Each resource is a small flat value that allocates nothing and schedules no events. A request for
+// work immediately returns its completion time, because the work ahead of it is either known (first
+// come, first served) or modelled as a continuous flow (the page cache). Results are exact if
+// requests arrive in time order. A late request is served as if it arrived at the time of the
+// resource's latest request.
 //
-// Processors that several processes share are no such queue: there the caller asks
-// Shares who goes on, each time that one is free.
+// Cores that several processes share are not first come, first served. Whenever such a core becomes
+// free, the caller uses FairScheduler to choose the next process.
 package host

@@ -10,10 +10,10 @@ import (
 // z99 is the 99 % quantile of the standard normal distribution.
 const z99 = 2.3263478740408408
 
-// Delay turns a standard normal draw z into a delay with this median and 99th
-// percentile: lognormal, exp(ln median + z·ln(p99/median)/z99). It is 0 for a
-// latency without a median.
-func Delay(latency scenario.Latency, z float64) time.Duration {
+// SampleDelay converts a standard normal draw z into a lognormal delay with the given median and
+// 99th percentile: exp(ln median + z·ln(p99/median)/z99). It returns 0 if the latency has no
+// median.
+func SampleDelay(latency scenario.Latency, z float64) time.Duration {
 	if latency.Median <= 0 {
 		return 0
 	}
@@ -28,11 +28,12 @@ func Delay(latency scenario.Latency, z float64) time.Duration {
 	return time.Duration(delay)
 }
 
-// maxDelay keeps a far tail of a wide latency inside simulated time.
+// maxDelay caps sampled delays, so that the far tail of a wide distribution does not overflow
+// simulated time.
 const maxDelay = time.Hour
 
-// RTT is the round trip between two machines: the slower of what their profiles
-// say for one rack, or for two.
+// RTT returns the round-trip time between two machines: the slower of their two profiles' same-rack
+// or cross-rack latencies.
 func RTT(a, b *scenario.Hardware, sameRack bool) scenario.Latency {
 	x, y := a.RTTCrossRack, b.RTTCrossRack
 	if sameRack {

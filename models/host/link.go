@@ -8,118 +8,116 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// window is how much of a message is under way at a time: what a socket's buffer
-// holds. Kafka's are 64 to 100 KiB (replica.socket.receive.buffer.bytes,
+// socketWindow is how much of a message is in flight at a time: the size of a socket buffer.
+// Kafka's buffers are 64 to 100 KiB (replica.socket.receive.buffer.bytes,
 // socket.send.buffer.bytes).
-const window = 64 * unit.KiB
+const socketWindow = 64 * unit.KiB
 
-// bulks is how many messages larger than a window a Link tells apart.
-const bulks = 16
+// maxLargeMessages is how many messages larger than socketWindow a Link tracks individually.
+const maxLargeMessages = 16
 
-// A Link is one direction of a network interface, at burst speed while credit
-// lasts. Messages larger than a window leave one after the other. One that fits
-// into a window does not wait for all of them: the link serves connections in
-// turn, so that a window of each is in front of it at most. It is exact for
-// messages of one size, in the order of time. It is flat: a copy is a fork.
+// A Link is one direction of a network interface. It runs at burst speed while credit lasts.
+// Messages larger than socketWindow are sent one after another. A smaller message waits for at most
+// one window of each large message, because the link serves connections round-robin. The model is
+// exact for messages of one size that arrive in time order. A Link holds no pointers, so copying it
+// makes an independent snapshot.
 type Link struct {
-	bucket Bucket
-	free   sim.Time        // when everything is through
-	small  sim.Time        // when the last message that fits into a window is through
-	bulk   [bulks]sim.Time // when the latest larger ones are
-	next   uint8           // of bulk
-	busy   time.Duration
-	bytes  unit.Bytes
+	bucket          TokenBucket
+	idleAt          sim.Time                   // when all queued messages have been sent
+	lastSmallDoneAt sim.Time                   // when the last message that fits in socketWindow has been sent
+	largeDoneAt     [maxLargeMessages]sim.Time // ring buffer of the finish times of recent large messages
+	nextLargeSlot   uint8                      // next index to write in largeDoneAt
+	busyTime        time.Duration
+	bytes           unit.Bytes
 }
 
-// NewLink returns an idle link with full credit: base sustained, burst for
-// credit long from a full bucket.
+// NewLink returns an idle link with full credit. It sustains the base rate, and a full bucket
+// allows the burst rate for the duration credit.
 func NewLink(base, burst unit.ByteRate, credit time.Duration) Link {
-	return Link{bucket: NewBucket(float64(base), float64(burst), float64(burst-base)*credit.Seconds())}
+	return Link{bucket: NewTokenBucket(float64(base), float64(burst), float64(burst-base)*credit.Seconds())}
 }
 
-// Send puts a message of b bytes on the link at now and returns when its last
-// byte has left. The delay to the other end is the caller's to add.
+// Send queues a message of b bytes at now and returns when its last byte has left. The caller adds
+// the propagation delay.
 func (l *Link) Send(now sim.Time, b unit.Bytes) (departure sim.Time) {
-	if b <= window {
-		return l.interleave(now, b)
+	if b <= socketWindow {
+		return l.sendSmall(now, b)
 	}
-	return l.carry(now, b)
+	return l.sendLarge(now, b)
 }
 
-// Receive takes a message of b bytes off the network whose last byte would
-// arrive at now if the link were idle, and returns when it has arrived. A message
-// that travelled as fast as this link is not delayed a second time; messages
-// from several senders at once are.
+// Receive accepts a message of b bytes whose last byte would arrive at now on an idle link, and
+// returns its actual arrival time. A message that was sent at this link's speed is not delayed a
+// second time, but concurrent messages from several senders delay each other.
 func (l *Link) Receive(now sim.Time, b unit.Bytes) (arrival sim.Time) {
-	// It began to arrive, at the soonest, a transmission time ago.
-	began := now - sim.Time(ceilNanos(l.bucket.Time(float64(b))))
+	// The first byte arrived one transmission time ago at the earliest.
+	began := now - sim.Time(ceilNanos(l.bucket.SecondsFor(float64(b))))
 	return max(now, l.Send(began, b))
 }
 
-// carry transmits b once all that came before is through.
-func (l *Link) carry(now sim.Time, b unit.Bytes) sim.Time {
-	l.free = max(now, l.free).Add(l.spend(now, b))
-	l.bulk[l.next%bulks] = l.free
-	l.next++
-	return l.free
+// sendLarge transmits b bytes after everything that is already queued.
+func (l *Link) sendLarge(now sim.Time, b unit.Bytes) sim.Time {
+	l.idleAt = max(now, l.idleAt).Add(l.spendCredit(now, b))
+	l.largeDoneAt[l.nextLargeSlot%maxLargeMessages] = l.idleAt
+	l.nextLargeSlot++
+	return l.idleAt
 }
 
-// interleave transmits b, which fits into a window, after others like it and a
-// window of each larger message that is under way.
-func (l *Link) interleave(now sim.Time, b unit.Bytes) sim.Time {
+// sendSmall transmits a message that fits in socketWindow. It waits for earlier small messages and
+// for one window of each large message in flight.
+func (l *Link) sendSmall(now sim.Time, b unit.Bytes) sim.Time {
 	start := now
-	if l.free > now {
+	if l.idleAt > now {
 		ahead := 0
-		for _, end := range l.bulk {
+		for _, end := range l.largeDoneAt {
 			if end > now {
 				ahead++
 			}
 		}
 		turn := now
 		if ahead > 0 {
-			turn = now.Add(ceilNanos(l.bucket.Time(float64(ahead * int(window)))))
+			turn = now.Add(ceilNanos(l.bucket.SecondsFor(float64(ahead * int(socketWindow)))))
 		}
-		start = min(l.free, max(turn, l.small))
+		start = min(l.idleAt, max(turn, l.lastSmallDoneAt))
 	}
-	took := l.spend(now, b)
-	l.free = max(now, l.free).Add(took)
-	l.small = start.Add(took)
-	return l.small
+	took := l.spendCredit(now, b)
+	l.idleAt = max(now, l.idleAt).Add(took)
+	l.lastSmallDoneAt = start.Add(took)
+	return l.lastSmallDoneAt
 }
 
-// spend takes b bytes' time out of the credit, and returns it.
-func (l *Link) spend(now sim.Time, b unit.Bytes) time.Duration {
-	if now > l.free && l.bucket.level < l.bucket.Capacity {
-		l.bucket.Pass(now.Sub(l.free).Seconds(), 0)
+// spendCredit charges b bytes to the token bucket and returns their transmission time.
+func (l *Link) spendCredit(now sim.Time, b unit.Bytes) time.Duration {
+	if now > l.idleAt && l.bucket.credit < l.bucket.Capacity {
+		l.bucket.Advance(now.Sub(l.idleAt).Seconds(), 0)
 	}
-	took := l.bucket.Time(float64(b))
-	l.bucket.Pass(took, float64(b))
+	took := l.bucket.SecondsFor(float64(b))
+	l.bucket.Advance(took, float64(b))
 	span := ceilNanos(took)
-	l.busy += span
+	l.busyTime += span
 	l.bytes += b
 	return span
 }
 
-// Bytes is what was given to the link in all.
-func (l *Link) Bytes() unit.Bytes { return l.bytes }
+// TotalBytes returns the number of bytes that have been given to the link.
+func (l *Link) TotalBytes() unit.Bytes { return l.bytes }
 
-// Busy is how long the link has been transmitting until now.
-func (l *Link) Busy(now sim.Time) time.Duration {
-	return l.busy - max(0, l.free.Sub(now))
+// BusyTime returns the total time that the link has been transmitting up to now.
+func (l *Link) BusyTime(now sim.Time) time.Duration {
+	return l.busyTime - max(0, l.idleAt.Sub(now))
 }
 
-// Backlog is how long the link needs for what is queued at now.
-func (l *Link) Backlog(now sim.Time) time.Duration { return max(0, l.free.Sub(now)) }
+// Backlog returns how long the link needs to send what is queued at now.
+func (l *Link) Backlog(now sim.Time) time.Duration { return max(0, l.idleAt.Sub(now)) }
 
-// Stop drops what is queued at now, as when the machine goes.
-func (l *Link) Stop(now sim.Time) {
-	l.busy = l.Busy(now)
-	l.free, l.small = min(l.free, now), min(l.small, now)
-	l.bulk = [bulks]sim.Time{}
+// DropQueued discards everything that is queued at now, as happens when the machine fails.
+func (l *Link) DropQueued(now sim.Time) {
+	l.busyTime = l.BusyTime(now)
+	l.idleAt, l.lastSmallDoneAt = min(l.idleAt, now), min(l.lastSmallDoneAt, now)
+	l.largeDoneAt = [maxLargeMessages]sim.Time{}
 }
 
-// ceilNanos rounds seconds up to a whole nanosecond, so that nothing that takes
-// time takes none.
+// ceilNanos converts seconds to a duration, rounding up so that a positive time never becomes zero.
 func ceilNanos(seconds float64) time.Duration {
 	return time.Duration(math.Ceil(seconds * float64(time.Second)))
 }

@@ -10,9 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// laptop is three containers that share everything.
-func laptop() []scenario.Broker {
-	h := testDisk()
+// colocatedBrokers returns three brokers in containers that share one machine's CPU, network and
+// disk.
+func colocatedBrokers() []scenario.Broker {
+	h := testHardware()
 	h.Cores, h.CPUShared, h.NetworkShared, h.DiskShared = 2, true, true, true
 	brokers := make([]scenario.Broker, 3)
 	for i := range brokers {
@@ -22,38 +23,38 @@ func laptop() []scenario.Broker {
 }
 
 func TestContainersShareTheirMachine(t *testing.T) {
-	m := NewMachines(laptop())
+	m := NewMachines(colocatedBrokers())
 	m.SetThreads(3, 8)
-	for b, want := range []sim.Time{10, 10, 20} { // two processors
+	for b, want := range []sim.Time{10, 10, 20} { // the machine has two cores
 		if _, end := m.ServeIO(0, b, 10); end != want {
 			t.Errorf("broker %d: work ends at %d, want %d", b, end, want)
 		}
 	}
-	for b := range 3 { // one link of 1 byte a nanosecond
+	for b := range 3 { // one shared link at 1 byte per nanosecond
 		if got, want := m.Send(0, b, 100), sim.Time(100*(b+1)); got != want {
 			t.Errorf("broker %d: sent at %d, want %d", b, got, want)
 		}
 	}
-	m.Append(0, 0, 500*unit.MB) // 200 MB too many for three page caches of 1 GB
+	m.Append(0, 0, 500*unit.MB) // 200 MB above the writeback threshold of 3 × 1 GB
 	if got := m.SyncedUpTo(second, 0); got < 100*unit.MB-1 || got > 100*unit.MB {
 		t.Errorf("broker 0: synced %d", got)
 	}
-	if got := m.Usage(second, 2).Busy[DiskTime]; got != time.Second {
+	if got := m.Usage(second, 2).BusyTime[DiskTime]; got != time.Second {
 		t.Errorf("the disk under broker 2 was busy for %v, want the second that broker 0 needed", got)
 	}
 	m.Append(second, 1, unit.MB)
-	if got := m.Lose(second, 1); got != 0 {
+	if got := m.LosePower(second, 1); got != 0 {
 		t.Errorf("broker 1: %d bytes survive, want none", got)
 	}
-	if got := m.Appended(0); got != 500*unit.MB {
+	if got := m.BytesAppended(0); got != 500*unit.MB {
 		t.Errorf("broker 0 has appended %d: the loss of another broker's machine changed it", got)
 	}
 }
 
-func TestMachinesOfTheirOwn(t *testing.T) {
-	brokers := laptop()
+func TestDedicatedMachinesDoNotInterfere(t *testing.T) {
+	brokers := colocatedBrokers()
 	for i := range brokers {
-		brokers[i].Hardware = testDisk()
+		brokers[i].Hardware = testHardware()
 	}
 	m := NewMachines(brokers)
 	for b := range 3 {
@@ -64,30 +65,30 @@ func TestMachinesOfTheirOwn(t *testing.T) {
 			t.Errorf("broker %d: sent at %d, want 100", b, got)
 		}
 	}
-	m.Crash(5, 1)
+	m.CrashProcess(5, 1)
 	if _, end := m.ServeIO(5, 1, 10); end != 15 {
 		t.Errorf("after a crash at 5 work ends at %d, want 15", end)
 	}
 }
 
-func TestRequestCost(t *testing.T) {
-	h := testDisk()
+func TestRequestCostIncludesBackgroundLoad(t *testing.T) {
+	h := testHardware()
 	h.Cores, h.CPUPerMB, h.CPUPerRequest = 2, 6*time.Millisecond, 60*time.Microsecond
 	m := NewMachines([]scenario.Broker{{Hardware: h}})
 	if got, want := m.RequestCost(0, 500*unit.KB), 3060*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost of a request of 500 KB: %v, want %v", got, want)
 	}
-	h.CPUIdle = 0.5 // a quarter of the processors: work takes 4/3 as long
+	h.CPUIdle = 0.5 // a quarter of the CPU, so work takes 4/3 as long
 	m = NewMachines([]scenario.Broker{{Hardware: h}})
 	if got, want := m.RequestCost(0, 500*unit.KB), 4080*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost beside background work: %v, want %v", got, want)
 	}
-	shared := laptop()
-	shared[0].Hardware.CPUIdle = 0.5 // of each of three: three quarters of two processors
-	if got := NewMachines(shared).brokers[2].idle; math.Abs(got-0.75) > 1e-12 {
+	shared := colocatedBrokers()
+	shared[0].Hardware.CPUIdle = 0.5 // for each of three brokers: 3/4 of the two cores
+	if got := NewMachines(shared).brokers[2].baselineCPUShare; math.Abs(got-0.75) > 1e-12 {
 		t.Errorf("%g of shared processors are always in use, want 0.75", got)
 	}
-	shared[0].Hardware.CPUOther = 0.25 // an eighth more: work takes eight times as long, a client's too
+	shared[0].Hardware.CPUOther = 0.25 // another 1/8 of the CPU: all work takes eight times as long
 	busy := NewMachines(shared)
 	busy.brokers[0].hardware.CPUPerRequest = time.Millisecond
 	if got, want := busy.RequestCost(0, 0), 8*time.Millisecond; (got - want).Abs() > 1 {
@@ -96,7 +97,7 @@ func TestRequestCost(t *testing.T) {
 	if _, end := busy.ServeClient(0, 0, 10); end != 80 {
 		t.Errorf("a client's work of 10 ends at %d, want 80", end)
 	}
-	// Saturated, the machine is busy all the time; idle, a quarter of it.
+	// CPU utilization is 100 % when the machine is saturated and 25 % when it is idle.
 	idle := m.Usage(second, 0)
 	if got := idle.Utilization(CPU, Usage{}); math.Abs(got-0.25) > 1e-9 {
 		t.Errorf("utilization of an idle machine: %g, want 0.25", got)
@@ -108,13 +109,13 @@ func TestRequestCost(t *testing.T) {
 	}
 }
 
-// TestUsageIsOfBrokersOnly: three processors' seconds of one machine, one of them a
-// client's, one a broker's, and half of one the machine's own.
-func TestUsageIsOfBrokersOnly(t *testing.T) {
-	h := testDisk()
+// TestCPUUsageCountsOnlyBrokerWork runs one CPU second for a client and one for a broker, on a
+// machine where other processes use half a core. Only the broker's second may be counted.
+func TestCPUUsageCountsOnlyBrokerWork(t *testing.T) {
+	h := testHardware()
 	h.Cores, h.CPUOther = 2, 0.5
 	m := NewMachines([]scenario.Broker{{Hardware: h}})
-	m.ServeIO(0, 0, time.Duration(float64(time.Second)*m.Stretch(0)))
+	m.ServeIO(0, 0, time.Duration(float64(time.Second)*m.CPUSlowdown(0)))
 	m.ServeClient(0, 0, time.Second)
 	if got := m.Usage(2*second, 0).Utilization(CPU, Usage{}); math.Abs(got-0.25) > 1e-9 {
 		t.Errorf("utilization %g, want 0.25: a second's work in two seconds of two processors", got)
@@ -122,21 +123,21 @@ func TestUsageIsOfBrokersOnly(t *testing.T) {
 }
 
 func TestUsageCountsBytes(t *testing.T) {
-	m := NewMachines(laptop())
+	m := NewMachines(colocatedBrokers())
 	m.Send(0, 1, 1000)
 	m.Receive(0, 1, 500)
 	m.Append(0, 1, 200*unit.MB)
 	u := m.Usage(100*second, 1)
-	if u.In != 500 || u.Out != 1000 || u.Written != 200*unit.MB {
-		t.Errorf("in %d, out %d, written %d", u.In, u.Out, u.Written)
+	if u.BytesIn != 500 || u.BytesOut != 1000 || u.BytesWritten != 200*unit.MB {
+		t.Errorf("in %d, out %d, written %d", u.BytesIn, u.BytesOut, u.BytesWritten)
 	}
-	if other := m.Usage(100*second, 0); other.In != 0 || other.Out != 0 || other.Written != 0 {
+	if other := m.Usage(100*second, 0); other.BytesIn != 0 || other.BytesOut != 0 || other.BytesWritten != 0 {
 		t.Errorf("another broker: %+v", other)
 	}
 }
 
-func TestNoAllocations(t *testing.T) {
-	m := NewMachines(laptop())
+func TestMachinesDoNotAllocate(t *testing.T) {
+	m := NewMachines(colocatedBrokers())
 	now := sim.Time(0)
 	if got := testing.AllocsPerRun(1000, func() {
 		now += sim.Time(time.Millisecond)
@@ -156,10 +157,10 @@ func TestNoAllocations(t *testing.T) {
 	}
 }
 
-// TestExposureToPowerLoss: what an i3en.2xlarge loses with its machine at
-// 100 MB/s is what it appended since the flusher looked, 30 to 35 s.
-func TestExposureToPowerLoss(t *testing.T) {
-	h := testDisk()
+// TestPowerLossLoses30To35SecondsOfAppends checks that an i3en.2xlarge that appends 100 MB/s loses
+// the 30 to 35 s of data that the flusher has not yet written back.
+func TestPowerLossLoses30To35SecondsOfAppends(t *testing.T) {
+	h := testHardware()
 	h.DiskWrite, h.DiskBurst, h.PageCache = 667e6, 667e6, 49*unit.GiB
 	for phase := time.Duration(0); phase < flusherPeriod; phase += 500 * time.Millisecond {
 		d := NewDisk(h, 1, phase)
@@ -168,8 +169,8 @@ func TestExposureToPowerLoss(t *testing.T) {
 			now += sim.Time(5 * time.Millisecond)
 			d.Append(now, 0, unit.MB/2)
 		}
-		exposed := float64(d.Appended(0)-d.SyncedUpTo(now, 0)) / 100e6
-		// The wake writes five seconds' worth, 500 MB, in 0.75 s.
+		exposed := float64(d.BytesAppended(0)-d.SyncedUpTo(now, 0)) / 100e6
+		// Each flusher wakeup writes five seconds of appends, 500 MB, in 0.75 s.
 		if exposed < 30 || exposed > 35.75 {
 			t.Errorf("phase %v: %.4g s of appends would be lost, want 30 to 35.75", phase, exposed)
 		}
@@ -177,21 +178,21 @@ func TestExposureToPowerLoss(t *testing.T) {
 }
 
 func TestCleanShutdownSyncsEverything(t *testing.T) {
-	m := NewMachines(laptop())
+	m := NewMachines(colocatedBrokers())
 	m.Append(second, 2, 50*unit.MB)
-	done := m.Sync(2*second, 2, 0)
+	done := m.SyncAll(2*second, 2, 0)
 	if want := 2*second + second/2; done != want {
 		t.Errorf("50 MB are on the platter at %d, want %d", done, want)
 	}
-	if got := m.Lose(done, 2); got != 50*unit.MB {
+	if got := m.LosePower(done, 2); got != 50*unit.MB {
 		t.Errorf("%d bytes survive, want all", got)
 	}
 }
 
-// BenchmarkRequest is a produce request of 100 kB at a broker under load: the
-// cost of the host model in an event of the batch plane.
-func BenchmarkRequest(b *testing.B) {
-	m := NewMachines(laptop())
+// BenchmarkProduceRequest measures a 100 kB produce request on a loaded broker, which is the cost
+// of the host model per event of the batch model.
+func BenchmarkProduceRequest(b *testing.B) {
+	m := NewMachines(colocatedBrokers())
 	now := sim.Time(0)
 	b.ReportAllocs()
 	for b.Loop() {

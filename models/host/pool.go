@@ -7,16 +7,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// MaxServers is the most servers that a Pool can have.
+// MaxServers is the maximum number of servers in a Pool.
 const MaxServers = 128
 
-// A Pool is a number of equal servers with one queue, first come first served:
-// processors, or the threads that may run on them. It is exact for requests in
-// the order of time. It is flat: a copy is a fork.
+// A Pool is a set of identical servers, such as CPU cores or threads, with one first-come,
+// first-served queue. It is exact for requests that arrive in time order. A Pool holds no pointers,
+// so copying it makes an independent snapshot.
 type Pool struct {
-	free    [MaxServers]sim.Time // when each server has done what it was given: a binary min-heap
-	servers int
-	busy    time.Duration // given to servers in all, part of it in the future
+	freeAt       [MaxServers]sim.Time // binary min-heap of the times at which each server becomes free
+	servers      int
+	assignedTime time.Duration // total work assigned to servers, including unfinished work
 }
 
 // NewPool returns an idle pool. It panics unless servers is 1 to MaxServers.
@@ -27,63 +27,60 @@ func NewPool(servers int) Pool {
 	return Pool{servers: servers}
 }
 
-// Servers is the number of servers.
+// Servers returns the number of servers in the pool.
 func (p *Pool) Servers() int { return p.servers }
 
-// Available is when work given at now would begin: now itself while a server is
-// idle.
-func (p *Pool) Available(now sim.Time) sim.Time { return max(now, p.free[0]) }
+// AvailableAt returns when work submitted at now would start, which is now if a server is idle.
+func (p *Pool) AvailableAt(now sim.Time) sim.Time { return max(now, p.freeAt[0]) }
 
-// Serve gives work that arrives at now to the server that is free first, and
-// returns when that begins and ends it. It panics if work is negative.
+// Serve assigns work that arrives at now to the first server to become free, and returns its start
+// and end times. It panics if work is negative.
 func (p *Pool) Serve(now sim.Time, work time.Duration) (start, end sim.Time) {
-	start = p.Available(now)
+	start = p.AvailableAt(now)
 	end = start.Add(work)
-	p.take(start, end, work)
+	p.occupyServer(start, end, work)
 	return start, end
 }
 
-// ServeBoth gives work that needs a server of each pool at the same time, such
-// as a thread and a processor: it begins when both have one. A server that waits
-// for the other counts as busy.
+// ServeBoth runs work that needs a server from each pool at the same time, such as a thread and a
+// core. The work starts when both are available. A server that waits for the other counts as busy.
 func ServeBoth(p, q *Pool, now sim.Time, work time.Duration) (start, end sim.Time) {
-	start = max(p.Available(now), q.Available(now))
+	start = max(p.AvailableAt(now), q.AvailableAt(now))
 	end = start.Add(work)
-	p.take(p.Available(now), end, work)
-	q.take(q.Available(now), end, work)
+	p.occupyServer(p.AvailableAt(now), end, work)
+	q.occupyServer(q.AvailableAt(now), end, work)
 	return start, end
 }
 
-// take makes the server that is free first busy from from to until.
-func (p *Pool) take(from, until sim.Time, work time.Duration) {
+// occupyServer marks the first server to become free as busy during the interval [from, until).
+func (p *Pool) occupyServer(from, until sim.Time, work time.Duration) {
 	if work < 0 {
 		panic(fmt.Sprintf("host: work of %v", work))
 	}
-	p.busy += until.Sub(from)
+	p.assignedTime += until.Sub(from)
 	hole := 0
 	for {
 		child := 2*hole + 1
 		if child >= p.servers {
 			break
 		}
-		if child+1 < p.servers && p.free[child+1] < p.free[child] {
+		if child+1 < p.servers && p.freeAt[child+1] < p.freeAt[child] {
 			child++
 		}
-		if p.free[child] >= until {
+		if p.freeAt[child] >= until {
 			break
 		}
-		p.free[hole] = p.free[child]
+		p.freeAt[hole] = p.freeAt[child]
 		hole = child
 	}
-	p.free[hole] = until
+	p.freeAt[hole] = until
 }
 
-// Busy is the time that servers have been busy until now, summed over servers:
-// the utilization between two instants is the growth of Busy over the time
-// between them, over Servers.
-func (p *Pool) Busy(now sim.Time) time.Duration {
-	busy := p.busy
-	for _, free := range p.free[:p.servers] {
+// BusyTime returns the busy time up to now, summed over all servers. The utilization of an interval
+// is the increase in BusyTime divided by the interval's length and by Servers.
+func (p *Pool) BusyTime(now sim.Time) time.Duration {
+	busy := p.assignedTime
+	for _, free := range p.freeAt[:p.servers] {
 		if free > now {
 			busy -= free.Sub(now)
 		}
@@ -91,13 +88,13 @@ func (p *Pool) Busy(now sim.Time) time.Duration {
 	return busy
 }
 
-// Backlog is how much given work is not done at now, summed over servers.
-func (p *Pool) Backlog(now sim.Time) time.Duration { return p.busy - p.Busy(now) }
+// Backlog returns the assigned work that is unfinished at now, summed over all servers.
+func (p *Pool) Backlog(now sim.Time) time.Duration { return p.assignedTime - p.BusyTime(now) }
 
-// Stop drops what is under way and queued at now, as when the machine goes.
-func (p *Pool) Stop(now sim.Time) {
-	p.busy = p.Busy(now)
+// DropQueued discards all running and queued work at now, as happens when the machine fails.
+func (p *Pool) DropQueued(now sim.Time) {
+	p.assignedTime = p.BusyTime(now)
 	for i := range p.servers {
-		p.free[i] = min(p.free[i], now)
+		p.freeAt[i] = min(p.freeAt[i], now)
 	}
 }

@@ -10,52 +10,52 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A queue is a station driven through the engine: Poisson arrivals, one Pool.
-type queue struct {
-	servers       int
-	load          float64 // arrivals in a mean service time, over all servers
-	deterministic bool    // service times are constant; else exponential
-	loss          bool    // arrivals that find every server busy leave
-	arrivals      int
-	seed          uint64
+// A queueModel is a queueing system with Poisson arrivals and one Pool, driven by the event engine.
+type queueModel struct {
+	servers         int
+	offeredLoad     float64 // arrivals per mean service time, for all servers together
+	deterministic   bool    // service times are constant instead of exponential
+	rejectsWhenBusy bool    // arrivals leave if every server is busy
+	arrivalCount    int
+	seed            uint64
 }
 
-// seen is what happened, by batches of equal numbers of arrivals.
-type seen struct {
-	wait, sojourn []float64 // batch means, in mean service times
-	waited, lost  []float64 // share of the arrivals of a batch
-	inSystem      []float64 // time average of the number in the system
+// queueStats holds the results of a queue simulation, per batch of equally many arrivals.
+type queueStats struct {
+	meanWait, meanSojourn            []float64 // batch means, in units of the mean service time
+	waitedFraction, rejectedFraction []float64 // fractions of each batch's arrivals
+	meanInSystem                     []float64 // time-averaged number of requests in the system
 }
 
 const (
-	service = time.Millisecond
-	batches = 30
+	meanServiceTime = time.Millisecond
+	batchCount      = 30
 )
 
-// run lets the queue start empty and leaves the first batch out.
-func (q queue) run() seen {
+// run simulates the queue from an empty start and discards the first batch as warm-up.
+func (q queueModel) run() queueStats {
 	var engine sim.Engine
 	pool := NewPool(q.servers)
 	arrivals, services := rng.New(q.seed, "queue", "arrivals"), rng.New(q.seed, "queue", "services")
-	gap := time.Duration(float64(service) / q.load)
-	perBatch := q.arrivals / batches
-	var s seen
+	gap := time.Duration(float64(meanServiceTime) / q.offeredLoad)
+	perBatch := q.arrivalCount / batchCount
+	var s queueStats
 	var wait, sojourn, waited, lost float64
 	begun := sim.Time(0)
 	engine.Schedule(0, 1, 0, 0)
-	for n := 1; n <= perBatch*(batches+1); n++ {
+	for n := 1; n <= perBatch*(batchCount+1); n++ {
 		event, _ := engine.Next()
 		now := event.At
-		work := service
+		work := meanServiceTime
 		if !q.deterministic {
-			work = services.ExpDuration(service)
+			work = services.ExpDuration(meanServiceTime)
 		}
-		if q.loss && pool.Available(now) > now {
+		if q.rejectsWhenBusy && pool.AvailableAt(now) > now {
 			lost++
 		} else {
 			start, end := pool.Serve(now, work)
-			wait += start.Sub(now).Seconds() / service.Seconds()
-			sojourn += end.Sub(now).Seconds() / service.Seconds()
+			wait += start.Sub(now).Seconds() / meanServiceTime.Seconds()
+			sojourn += end.Sub(now).Seconds() / meanServiceTime.Seconds()
 			if start > now {
 				waited++
 			}
@@ -63,12 +63,12 @@ func (q queue) run() seen {
 		if n%perBatch == 0 {
 			if n > perBatch {
 				k := float64(perBatch)
-				s.wait, s.sojourn = append(s.wait, wait/k), append(s.sojourn, sojourn/k)
-				s.waited, s.lost = append(s.waited, waited/k), append(s.lost, lost/k)
-				// Little's law turns the arrivals' time in the system into the mean number
-				// there: over a batch they differ by what its ends cut off, which is in the
-				// spread between batches.
-				s.inSystem = append(s.inSystem, sojourn*service.Seconds()/now.Sub(begun).Seconds())
+				s.meanWait, s.meanSojourn = append(s.meanWait, wait/k), append(s.meanSojourn, sojourn/k)
+				s.waitedFraction, s.rejectedFraction = append(s.waitedFraction, waited/k), append(s.rejectedFraction, lost/k)
+				// Little's law converts the arrivals' time in the system into the mean number in
+				// the system. The error at the batch boundaries is included in the variance between
+				// batches.
+				s.meanInSystem = append(s.meanInSystem, sojourn*meanServiceTime.Seconds()/now.Sub(begun).Seconds())
 			}
 			wait, sojourn, waited, lost, begun = 0, 0, 0, 0, now
 		}
@@ -77,9 +77,9 @@ func (q queue) run() seen {
 	return s
 }
 
-// agrees checks the mean of batch means against a closed form within four
-// standard errors, and that these are small enough for the check to mean much.
-func agrees(t *testing.T, what string, batchMeans []float64, want, precision float64) {
+// checkBatchMeans checks that the mean of the batch means is within four standard errors of want,
+// and that the standard error is small enough for the check to be meaningful.
+func checkBatchMeans(t *testing.T, what string, batchMeans []float64, want, precision float64) {
 	t.Helper()
 	n := float64(len(batchMeans))
 	mean, square := 0.0, 0.0
@@ -98,39 +98,40 @@ func agrees(t *testing.T, what string, batchMeans []float64, want, precision flo
 	}
 }
 
-// TestQueues holds the pool to the closed forms of T8: Kleinrock, Queueing
+// TestPoolMatchesQueueingTheory compares Pool with the closed forms (T8) in Kleinrock, Queueing
 // Systems, volume 1 (1975), chapters 3 and 5 (M/M/1, M/M/m, M/M/m/m, M/G/1).
-func TestQueues(t *testing.T) {
+func TestPoolMatchesQueueingTheory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("millions of arrivals")
 	}
 	t.Run("M/M/1 at 0.9", func(t *testing.T) {
-		s := queue{servers: 1, load: 0.9, arrivals: 3_000_000, seed: 1}.run()
-		agrees(t, "mean number in the system", s.inSystem, 9, 0.1)
-		agrees(t, "mean sojourn in service times", s.sojourn, 10, 0.1)
+		s := queueModel{servers: 1, offeredLoad: 0.9, arrivalCount: 3_000_000, seed: 1}.run()
+		checkBatchMeans(t, "mean number in the system", s.meanInSystem, 9, 0.1)
+		checkBatchMeans(t, "mean sojourn in service times", s.meanSojourn, 10, 0.1)
 	})
 	t.Run("M/D/1 at 0.9", func(t *testing.T) {
-		s := queue{servers: 1, load: 0.9, deterministic: true, arrivals: 3_000_000, seed: 1}.run()
+		s := queueModel{servers: 1, offeredLoad: 0.9, deterministic: true, arrivalCount: 3_000_000, seed: 1}.run()
 		// Little's law: Lq = arrival rate × mean wait.
-		for i := range s.wait {
-			s.wait[i] *= 0.9
+		for i := range s.meanWait {
+			s.meanWait[i] *= 0.9
 		}
-		agrees(t, "mean number waiting", s.wait, 4.05, 0.1)
+		checkBatchMeans(t, "mean number waiting", s.meanWait, 4.05, 0.1)
 	})
 	t.Run("Erlang C, 10 servers, 8 erlangs", func(t *testing.T) {
-		s := queue{servers: 10, load: 8, arrivals: 3_000_000, seed: 1}.run()
-		agrees(t, "share that waits", s.waited, 0.4091801508, 0.03)
-		// Mean wait of those arrivals: C / (m - load) service times.
-		agrees(t, "mean wait", s.wait, 0.4091801508/2, 0.05)
+		s := queueModel{servers: 10, offeredLoad: 8, arrivalCount: 3_000_000, seed: 1}.run()
+		checkBatchMeans(t, "share that waits", s.waitedFraction, 0.4091801508, 0.03)
+		// The mean wait in an M/M/m queue is C / (m - load) service times, where C is the Erlang C
+		// probability.
+		checkBatchMeans(t, "mean wait", s.meanWait, 0.4091801508/2, 0.05)
 	})
 	t.Run("Erlang B, 10 servers, 5 erlangs", func(t *testing.T) {
-		s := queue{servers: 10, load: 5, loss: true, arrivals: 3_000_000, seed: 1}.run()
-		agrees(t, "share that is lost", s.lost, 0.01838457034, 0.05)
+		s := queueModel{servers: 10, offeredLoad: 5, rejectsWhenBusy: true, arrivalCount: 3_000_000, seed: 1}.run()
+		checkBatchMeans(t, "share that is lost", s.rejectedFraction, 0.01838457034, 0.05)
 	})
 }
 
-// TestPoolIsFirstComeFirstServed compares the pool with a queue worked through
-// by hand: a plain list of servers, searched for the one that is free first.
+// TestPoolIsFirstComeFirstServed compares Pool with a naive implementation that searches a plain
+// list for the first free server.
 func TestPoolIsFirstComeFirstServed(t *testing.T) {
 	random := rng.New(1, "pool", "twin")
 	for servers := 1; servers <= 20; servers++ {
@@ -149,50 +150,50 @@ func TestPoolIsFirstComeFirstServed(t *testing.T) {
 				t.Fatalf("%d servers, work at %d: %d to %d, by hand %d to %d", servers, now, start, end, wantStart, naive[free])
 			}
 		}
-		if done := slices.Max(naive); pool.Busy(done) != given {
-			t.Errorf("%d servers: busy for %v in the end, given %v", servers, pool.Busy(done), given)
+		if done := slices.Max(naive); pool.BusyTime(done) != given {
+			t.Errorf("%d servers: busy for %v in the end, given %v", servers, pool.BusyTime(done), given)
 		}
 	}
 }
 
-func TestPoolBusyGrowsWithTime(t *testing.T) {
+func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
 	pool := NewPool(2)
 	pool.Serve(0, 10)
 	pool.Serve(0, 30)
-	pool.Serve(5, 10) // begins at 10
+	pool.Serve(5, 10) // this request starts at time 10
 	for _, c := range []struct {
 		at   sim.Time
 		want time.Duration
 	}{{5, 10}, {10, 20}, {15, 30}, {25, 45}, {30, 50}, {100, 50}} {
-		if got := pool.Busy(c.at); got != c.want {
+		if got := pool.BusyTime(c.at); got != c.want {
 			t.Errorf("busy until %d = %d, want %d", c.at, got, c.want)
 		}
 	}
 	if got := pool.Backlog(15); got != 20 {
 		t.Errorf("backlog at 15 = %d, want 20", got)
 	}
-	pool.Stop(15)
-	if start, _ := pool.Serve(15, 1); start != 15 || pool.Busy(16) != 31 {
-		t.Errorf("after a stop at 15 work begins at %d and busy until 16 is %d, want 15 and 31", start, pool.Busy(16))
+	pool.DropQueued(15)
+	if start, _ := pool.Serve(15, 1); start != 15 || pool.BusyTime(16) != 31 {
+		t.Errorf("after a stop at 15 work begins at %d and busy until 16 is %d, want 15 and 31", start, pool.BusyTime(16))
 	}
 }
 
-func TestThreadsAndProcessors(t *testing.T) {
-	// Two threads on four processors: the third request waits for a thread, though
-	// a processor is idle; another thread pool may use it meanwhile.
+func TestServeBothNeedsThreadAndCore(t *testing.T) {
+	// With two threads on four cores, the third request waits for a thread although a core is idle.
+	// Another thread pool may use that core meanwhile.
 	threads, others, processors := NewPool(2), NewPool(4), NewPool(4)
 	for i, want := range []sim.Time{0, 0, 10, 10} {
 		if start, _ := ServeBoth(&threads, &processors, 0, 10); start != want {
 			t.Errorf("request %d begins at %d, want %d", i, start, want)
 		}
 	}
-	// Four requests hold the four processors: two until 10, two reserved until 20.
+	// Four requests hold the four cores: two until time 10, and two reserved until time 20.
 	if start, _ := ServeBoth(&others, &processors, 5, 10); start != 10 {
 		t.Errorf("a request of another pool begins at %d, want 10", start)
 	}
 }
 
-func TestPoolPanics(t *testing.T) {
+func TestPoolPanicsOnInvalidArguments(t *testing.T) {
 	for name, f := range map[string]func(){
 		"no servers":       func() { NewPool(0) },
 		"too many servers": func() { NewPool(MaxServers + 1) },

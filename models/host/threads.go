@@ -7,46 +7,49 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Threads are what a broker's threads have done until At.
-type Threads struct {
+// ThreadUsage holds the cumulative work of a broker's I/O and network threads up to time At.
+type ThreadUsage struct {
 	At          sim.Time
-	IO, Network Work
+	IO, Network ThreadPoolUsage
 }
 
-// Work is that of a pool of threads, summed over them.
-type Work struct {
-	Done    time.Duration
-	Waiting time.Duration // for so long none of them is free
-	Running int           // that have a processor at a time
+// ThreadPoolUsage holds the work of one thread pool, summed over its threads.
+type ThreadPoolUsage struct {
+	BusyTime   time.Duration
+	QueuedTime time.Duration // time until a thread is free, multiplied by MaxRunning
+	MaxRunning int           // number of threads that can have a core at the same time
 }
 
-// Threads are those of broker b until now.
-func (m *Machines) Threads(now sim.Time, b int) Threads {
-	work := func(p *Pool) Work {
-		return Work{p.Busy(now), p.Available(now).Sub(now) * time.Duration(p.Servers()), p.Servers()}
+// ThreadUsage returns the work of broker b's threads up to now.
+func (m *Machines) ThreadUsage(now sim.Time, b int) ThreadUsage {
+	work := func(p *Pool) ThreadPoolUsage {
+		return ThreadPoolUsage{p.BusyTime(now), p.AvailableAt(now).Sub(now) * time.Duration(p.Servers()), p.Servers()}
 	}
-	return Threads{now, work(&m.pools[m.brokers[b].workers]), work(&m.pools[m.brokers[b].networkers])}
+	return ThreadUsage{now, work(&m.pools[m.brokers[b].ioThreadPool]), work(&m.pools[m.brokers[b].networkThreadPool])}
 }
 
-// Idle is the share of a span in which a pool of so many threads had nothing to do, since an earlier look.
-func (w Work) Idle(earlier Work, span time.Duration, threads int) float64 {
-	return IdleThreads(float64(w.Done-earlier.Done)/float64(max(span, 1))/float64(w.Running), w.Running, threads)
+// IdleFraction returns the fraction of span, the time since the earlier sample, for which a pool
+// with the given number of threads was idle.
+func (w ThreadPoolUsage) IdleFraction(earlier ThreadPoolUsage, span time.Duration, threads int) float64 {
+	return IdleThreadFraction(float64(w.BusyTime-earlier.BusyTime)/float64(max(span, 1))/float64(w.MaxRunning), w.MaxRunning, threads)
 }
 
-// IdleThreads is the share of a pool's threads that have nothing to do while its processors are in use for a share of
-// the time. Those beyond the processors are busy too while they wait for one: the mean number in an M/M/c queue,
-// by Sakasegawa's approximation (1977), c·ρ + ρ^√(2(c+1))/(1−ρ).
-func IdleThreads(use float64, processors, threads int) float64 {
-	if use >= 1 {
+// IdleThreadFraction returns the fraction of a pool's threads that are idle at the given CPU
+// utilization. Threads that wait for a core count as busy, so the number of busy threads is the
+// mean number in an M/M/c queue. By Sakasegawa's approximation (1977) that is c·ρ +
+// ρ^√(2(c+1))/(1−ρ).
+func IdleThreadFraction(utilization float64, cores, threads int) float64 {
+	if utilization >= 1 {
 		return 0
 	}
-	return max(0, 1-(max(use, 0)*float64(processors)+Queued(use, processors))/float64(threads))
+	return max(0, 1-(max(utilization, 0)*float64(cores)+MeanQueueLength(utilization, cores))/float64(threads))
 }
 
-// Queued is the second term of that: how many requests wait for a processor.
-func Queued(use float64, processors int) float64 {
-	if use >= 1 {
+// MeanQueueLength returns the mean number of requests that wait for a core in an M/M/c queue, by
+// Sakasegawa's approximation: ρ^√(2(c+1))/(1−ρ).
+func MeanQueueLength(utilization float64, cores int) float64 {
+	if utilization >= 1 {
 		return math.Inf(1)
 	}
-	return math.Pow(max(use, 0), math.Sqrt(2*float64(processors+1))) / (1 - use)
+	return math.Pow(max(utilization, 0), math.Sqrt(2*float64(cores+1))) / (1 - utilization)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Resource is what a broker can run out of.
+// A Resource is a hardware resource that a broker can saturate.
 type Resource uint8
 
 // Resources of a broker.
@@ -16,10 +16,10 @@ const (
 	NetworkIn
 	NetworkOut
 	DiskTime
-	resources
+	resourceCount
 )
 
-// String names the resource as reports do.
+// String returns the name of the resource as it appears in reports.
 func (r Resource) String() string {
 	switch r {
 	case CPU:
@@ -30,42 +30,42 @@ func (r Resource) String() string {
 		return "network out"
 	case DiskTime:
 		return "disk"
-	case resources:
+	case resourceCount:
 	}
 	return "unknown"
 }
 
-// Usage is what a broker's machine has done from the start until At. Busy is the
-// time that each resource worked, over its servers where it has several, and
-// counts work of other brokers that share it, but not of clients. The bytes are the broker's own.
+// Usage holds the cumulative resource usage of a broker's machine up to time At. BusyTime is
+// averaged over a resource's servers if it has several, and includes the work of other brokers that
+// share the resource, but not of clients. The byte counts are for this broker alone.
 type Usage struct {
-	At      sim.Time
-	Busy    [resources]time.Duration
-	In, Out unit.Bytes // over the network
-	Written unit.Bytes // to the platter
+	At                sim.Time
+	BusyTime          [resourceCount]time.Duration
+	BytesIn, BytesOut unit.Bytes // bytes received and sent over the network
+	BytesWritten      unit.Bytes // bytes written to disk
 }
 
-// Usage is that of broker b until now.
+// Usage returns the resource usage of broker b up to now.
 func (m *Machines) Usage(now sim.Time, b int) Usage {
 	x := &m.brokers[b]
-	cpu := &m.pools[x.cpu]
-	busy := float64(max(0, cpu.Busy(now)-m.clients[x.cpu])) / float64(cpu.Servers())
-	// Work was stretched by what is always in use, which counts by itself.
-	busy = busy/x.stretch + float64(x.idle*float64(now))
-	disk := &m.disks[x.disk]
-	usage := Usage{At: now, In: x.bytesIn, Out: x.bytesOut, Written: disk.Written(now, x.stream)}
-	usage.Busy[CPU] = time.Duration(busy)
-	usage.Busy[NetworkIn] = m.links[x.in].Busy(now)
-	usage.Busy[NetworkOut] = m.links[x.out].Busy(now)
-	usage.Busy[DiskTime] = disk.Busy(now)
+	cpu := &m.pools[x.cpuPool]
+	busy := float64(max(0, cpu.BusyTime(now)-m.clientCPUTime[x.cpuPool])) / float64(cpu.Servers())
+	// Undo the slowdown from background load, because that load is added separately.
+	busy = busy/x.backgroundSlowdown + float64(x.baselineCPUShare*float64(now))
+	disk := &m.disks[x.diskIndex]
+	usage := Usage{At: now, BytesIn: x.bytesIn, BytesOut: x.bytesOut, BytesWritten: disk.BytesWritten(now, x.streamIndex)}
+	usage.BusyTime[CPU] = time.Duration(busy)
+	usage.BusyTime[NetworkIn] = m.links[x.inLink].BusyTime(now)
+	usage.BusyTime[NetworkOut] = m.links[x.outLink].BusyTime(now)
+	usage.BusyTime[DiskTime] = disk.BusyTime(now)
 	return usage
 }
 
-// Utilization is the share of the time since earlier that the resource was busy,
-// 0 to 1; 0 if no time has passed.
+// Utilization returns the fraction of the time since the earlier sample for which the resource was
+// busy, from 0 to 1. It returns 0 if no time has passed.
 func (u Usage) Utilization(r Resource, earlier Usage) float64 {
 	if u.At <= earlier.At {
 		return 0
 	}
-	return float64(u.Busy[r]-earlier.Busy[r]) / float64(u.At.Sub(earlier.At))
+	return float64(u.BusyTime[r]-earlier.BusyTime[r]) / float64(u.At.Sub(earlier.At))
 }

@@ -11,94 +11,97 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// clients are the kinds of clients of one topic: those that are alike count as one.
-type clients struct {
-	producers []scenario.Producer // with the instances and the highest rate of all of the kind
-	writers   []int               // the kind of each producer that writes to the topic, in their order
-	instances int                 // of all producers
-	groups    []scenario.Group
-	readers   []int         // the kind of each group that reads it, in their order
-	patience  time.Duration // how long one of them waits for a silent broker
-	// metadataAge is after how long the last producer asks who leads, if nothing fails.
-	metadataAge time.Duration
+// topicClients describes the producers and consumer groups of one topic. Clients with the same
+// configuration are merged into one kind.
+type topicClients struct {
+	producerKinds     []scenario.Producer // instances and peak rates are summed per kind
+	kindByProducer    []int               // for each producer of the topic, an index into producerKinds
+	producerInstances int                 // total over all producers
+	groupKinds        []scenario.Group
+	kindByGroup       []int         // for each group of the topic, an index into groupKinds
+	maxRequestTimeout time.Duration // longest wait of any client for an unresponsive broker
+	// maxMetadataAge is the longest time that any producer goes without refreshing its metadata
+	// when no request fails.
+	maxMetadataAge time.Duration
 }
 
-// clientsOf are those of each topic of a day.
-func clientsOf(spec *scenario.Spec) []clients {
-	topics, copiers := make([]clients, len(spec.Topics)), make([]*scenario.Producer, len(spec.Topics))
+// clientsByTopic returns the clients of each topic of spec.
+func clientsByTopic(spec *scenario.Spec) []topicClients {
+	topics, forwarders := make([]topicClients, len(spec.Topics)), make([]*scenario.Producer, len(spec.Topics))
 	for i := range spec.Groups {
 		if w := spec.Groups[i].Writer; w != nil {
-			copiers[w.Topic] = w
+			forwarders[w.Topic] = w
 		}
 	}
-	for t, writers := range writersOf(spec) {
-		for _, i := range writers {
+	for t, producers := range producersByTopic(spec) {
+		for _, i := range producers {
 			p := spec.Producers[i]
-			if w := copiers[t]; w != nil && !slices.Contains(p.Writes(), t) {
+			if w := forwarders[t]; w != nil && !slices.Contains(p.TopicIndexes(), t) {
 				p.Client, p.Config, p.Instances, p.CommitEvery = w.Client, w.Config, w.Instances, w.CommitEvery
 			}
-			p.Rate = scenario.Curve{Shape: scenario.ConstantRate, Peak: highest(&p.Rate) / unit.Rate(len(p.Writes())), Weekend: 1}
-			topics[t].write(p)
+			p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: peakRate(&p.Rate) / unit.Rate(len(p.TopicIndexes())), Weekend: 1}
+			topics[t].addProducer(p)
 		}
 	}
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
-			topics[t].read(spec.Groups[i])
+			topics[t].addGroup(spec.Groups[i])
 		}
 	}
 	return topics
 }
 
-// write adds a producer. Its buffer never fills, its records do not expire and it has no quota: the day counts
-// those.
-func (c *clients) write(p scenario.Producer) {
+// addProducer adds p with an unbounded buffer, no delivery timeout and no quota, because the flow
+// model accounts for those limits itself.
+func (c *topicClients) addProducer(p scenario.Producer) {
 	p.Name, p.Topic, p.Topics, p.Standby, p.Settings, p.Options = "", 0, nil, nil, nil, nil
 	p.Config.BufferMemory, p.Config.BufferRecords = scenario.Unbounded, scenario.Unbounded
 	p.Config.MaxBlock, p.Config.DeliveryTimeout, p.Config.Quota = scenario.Forever, scenario.Forever, scenario.Quota{}
-	if p.Arrivals == scenario.Published { // a slice has no requests
+	if p.Arrivals == scenario.PerServiceCall { // a reduced scenario has no service requests to publish from
 		p.Arrivals = scenario.Poisson
 	}
 	if p.Keys.Count > 0 {
-		p.Keys = scenario.Keys{Count: manyKeys}
+		p.Keys = scenario.KeyDistribution{Count: evenSpreadKeyCount}
 	}
-	kind := slices.IndexFunc(c.producers, func(o scenario.Producer) bool {
+	kind := slices.IndexFunc(c.producerKinds, func(o scenario.Producer) bool {
 		o.Instances, o.Rate = p.Instances, p.Rate
 		return reflect.DeepEqual(o, p)
 	})
 	if kind < 0 {
-		kind = len(c.producers)
-		c.producers = append(c.producers, p)
+		kind = len(c.producerKinds)
+		c.producerKinds = append(c.producerKinds, p)
 	} else {
-		c.producers[kind].Instances += p.Instances
-		c.producers[kind].Rate.Peak += p.Rate.Peak
+		c.producerKinds[kind].Instances += p.Instances
+		c.producerKinds[kind].Rate.Peak += p.Rate.Peak
 	}
-	c.writers = append(c.writers, kind)
-	c.instances += p.Instances
-	c.patience = max(c.patience, p.Config.RequestTimeout+p.Config.RequestOverhead)
-	c.metadataAge = max(c.metadataAge, p.Config.MetadataMaxAge)
+	c.kindByProducer = append(c.kindByProducer, kind)
+	c.producerInstances += p.Instances
+	c.maxRequestTimeout = max(c.maxRequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
+	c.maxMetadataAge = max(c.maxMetadataAge, p.Config.MetadataMaxAge)
 }
 
-// manyKeys are enough that each partition gets its share within a few hundredths.
-const manyKeys = 10_000
+// evenSpreadKeyCount is enough distinct keys to give each partition its share of the records to
+// within a few percent.
+const evenSpreadKeyCount = 10_000
 
-// read adds a group. Its members process at once and are not disturbed.
-func (c *clients) read(g scenario.Group) {
+// addGroup adds g with instant processing and a session timeout that never expires.
+func (c *topicClients) addGroup(g scenario.Group) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
 	g.Concurrency, g.MembersAreConsumers = 0, false
 	g.Processing = scenario.Processing{Distribution: scenario.FixedTime, Threads: 1}
-	g.Config.SessionTimeout, g.Config.Quota = undisturbed, scenario.Quota{}
-	kind := slices.IndexFunc(c.groups, func(o scenario.Group) bool { return reflect.DeepEqual(o, g) })
+	g.Config.SessionTimeout, g.Config.Quota = unreachableSessionTimeout, scenario.Quota{}
+	kind := slices.IndexFunc(c.groupKinds, func(o scenario.Group) bool { return reflect.DeepEqual(o, g) })
 	if kind < 0 {
-		kind = len(c.groups)
-		c.groups = append(c.groups, g)
+		kind = len(c.groupKinds)
+		c.groupKinds = append(c.groupKinds, g)
 	}
-	c.readers = append(c.readers, kind)
-	c.patience = max(c.patience, g.Config.RequestTimeout)
+	c.kindByGroup = append(c.kindByGroup, kind)
+	c.maxRequestTimeout = max(c.maxRequestTimeout, g.Config.RequestTimeout)
 }
 
-// highest is the peak of a curve, and never 0: shares of it are taken.
-func highest(c *scenario.Curve) unit.Rate {
+// peakRate returns the highest rate of c. It never returns 0, because callers divide by it.
+func peakRate(c *scenario.RateCurve) unit.Rate {
 	peak := max(c.Peak, 1e-9)
 	for _, p := range c.Points {
 		peak = max(peak, p.Rate)
@@ -106,38 +109,43 @@ func highest(c *scenario.Curve) unit.Rate {
 	return peak
 }
 
-// share is which one of the producer instances a slice has.
-func (c *clients) share() float64 { return min(1, mostWriters/float64(max(1, c.instances))) }
-
-// load is the step, between whole ones, at which so many records a second and partition are simulated
-// where volumes matter.
-func (c *clients) load(rate unit.Rate) float64 {
-	return max(float64(lowestLoad-c.large()), math.Log2(float64(rate)))
+// simulatedInstanceShare returns the fraction of the producer instances that a reduced scenario
+// contains.
+func (c *topicClients) simulatedInstanceShare() float64 {
+	return min(1, maxProducerInstances/float64(max(1, c.producerInstances)))
 }
 
-// large is by how many steps the lowest load has to be lower, so that it brings no more than 1 MiB a
-// second to a partition: disks of a day that is quiet are not to be busy.
-func (c *clients) large() int {
-	most := unit.Bytes(0)
-	for i := range c.producers {
-		most = max(most, c.producers[i].RecordSize.Mean)
+// log2Rate converts a rate in records/s per partition to a fractional load step (its base-2
+// logarithm), no lower than the lowest step that is simulated for these clients.
+func (c *topicClients) log2Rate(rate unit.Rate) float64 {
+	return max(float64(minLog2Rate-c.largeRecordSteps()), math.Log2(float64(rate)))
+}
+
+// largeRecordSteps returns by how many steps minLog2Rate must be lowered so that it sends at most 1
+// MiB/s to a partition. Otherwise large records would keep the disks of a lightly loaded scenario
+// busy.
+func (c *topicClients) largeRecordSteps() int {
+	largest := unit.Bytes(0)
+	for i := range c.producerKinds {
+		largest = max(largest, c.producerKinds[i].RecordSize.Mean)
 	}
-	return bits.Len64(uint64(max(most-1, 0) / (unit.MiB >> lowestLoad)))
+	return bits.Len64(uint64(max(largest-1, 0) / (unit.MiB >> minLog2Rate)))
 }
 
-// unconfirmed says whether a writer waits for its leader only.
-func (c *clients) unconfirmed() bool {
-	return slices.ContainsFunc(c.producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
+// hasAcksLeader reports whether any producer uses acks=1.
+func (c *topicClients) hasAcksLeader() bool {
+	return slices.ContainsFunc(c.producerKinds, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
 }
 
-// confirmed says whether a writer waits for all copies in sync.
-func (c *clients) confirmed() bool {
-	return slices.ContainsFunc(c.producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
+// hasAcksAll reports whether any producer uses acks=all.
+func (c *topicClients) hasAcksAll() bool {
+	return slices.ContainsFunc(c.producerKinds, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
 }
 
-// steer says whether one chooses partitions itself, and waits for none but the leader's log.
-func (c *clients) steer() bool {
-	return slices.ContainsFunc(c.producers, func(p scenario.Producer) bool {
+// canAvoidSlowPartitions reports whether any producer sends records without keys, and therefore
+// chooses partitions itself, while not using acks=all.
+func (c *topicClients) canAvoidSlowPartitions() bool {
+	return slices.ContainsFunc(c.producerKinds, func(p scenario.Producer) bool {
 		return p.Keys.Count == 0 && p.Config.Acks != scenario.AcksAll
 	})
 }

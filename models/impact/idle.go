@@ -12,53 +12,54 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Idle is the chance that a member of a group that keeps up waits for records at an instant, and that none comes
-// before brokers answer its fetches without any. Rates are those of Rest. Who gets more than can be simulated never
-// waits.
-func (m *Market) Idle(ctx context.Context, topic, group int, rate, highest unit.Rate) (float64, error) {
-	step := restStep(rate, highest)
-	return m.askedIdle.get(ctx, fmt.Sprint(topic, group, float64(step)), func(ctx context.Context) (float64, error) {
-		spec, times := m.restSlice(topic, group, step, 0)
-		if times > 1 {
+// IdleProbability returns the probability that, at a random instant, a member of a caught-up group
+// is waiting for records and its pending fetches will return empty. The rates have the same meaning
+// as in GroupBaseline. A member that receives more records than can be simulated is never idle.
+func (s *Sampler) IdleProbability(ctx context.Context, topic, group int, rate, maxRate unit.Rate) (float64, error) {
+	step := roundGroupRate(rate, maxRate)
+	return s.idleByRequest.get(ctx, fmt.Sprint(topic, group, float64(step)), func(ctx context.Context) (float64, error) {
+		spec, scale := s.groupBaselineSpec(topic, group, step, 0)
+		if scale > 1 {
 			return 0, nil
 		}
-		return m.idles.get(ctx, meaning(spec), func(ctx context.Context) (float64, error) {
-			runs, err := run(ctx, &m.bureau, "readers at rest", spec, watch)
+		return s.idleProbabilities.get(ctx, cacheKey(spec), func(ctx context.Context) (float64, error) {
+			runs, err := runReplications(ctx, &s.pool, "readers at rest", spec, runRecordingInFlight)
 			if err != nil {
 				return 0, err
 			}
-			return idleIn(runs, spec), nil
+			return idleFraction(runs, spec), nil
 		})
 	})
 }
 
-// idleIn is that chance in runs of a slice, whose members have equally many partitions, one behind the other.
-func idleIn(runs []quietRun, spec *scenario.Spec) float64 {
-	each, wait := spec.Topics[0].Partitions/spec.Groups[0].Members, spec.Groups[0].Config.FetchMaxWait
-	idle, all := time.Duration(0), time.Duration(0)
+// idleFraction returns the fraction of time for which members are idle in runs of a reduced
+// scenario. Each member owns an equally large range of consecutive partitions.
+func idleFraction(runs []baselineRun, spec *scenario.Spec) float64 {
+	perMember, fetchMaxWait := spec.Topics[0].Partitions/spec.Groups[0].Members, spec.Groups[0].Config.FetchMaxWait
+	idle, total := time.Duration(0), time.Duration(0)
 	for i := range runs {
-		for of := range slices.Chunk(runs[i].underWay, each) {
-			idle += idleTime(of, spec.Duration, wait)
-			all += spec.Duration - settling
+		for memberPartitions := range slices.Chunk(runs[i].inFlight, perMember) {
+			idle += idleTime(memberPartitions, spec.Duration, fetchMaxWait)
+			total += spec.Duration - baselineWarmup
 		}
 	}
-	return idle.Seconds() / all.Seconds()
+	return idle.Seconds() / total.Seconds()
 }
 
-// idleTime is for how long a member of some partitions has nothing to read, and will not have before a fetch ends that
-// waits for so long at most: on average, half of that has passed.
-func idleTime(partitions []batch.UnderWay, ends, wait time.Duration) time.Duration {
-	stages := []batch.Stage{{Span: batch.Gap{From: ends, To: ends}}}
+// idleTime returns how long the member that owns partitions has nothing to consume and receives
+// nothing before its pending fetch times out. On average, half of fetchMaxWait has already elapsed.
+func idleTime(partitions []batch.InFlight, end, fetchMaxWait time.Duration) time.Duration {
+	stages := []batch.InFlightSpan{{Span: batch.Interval{From: end, To: end}}}
 	for i := range partitions {
-		stages = append(stages, partitions[i].Unread[0]...)
+		stages = append(stages, partitions[i].Unprocessed[0]...)
 	}
-	slices.SortFunc(stages, func(a, b batch.Stage) int { return cmp.Compare(a.Span.From, b.Span.From) })
-	idle, since := time.Duration(0), settling
+	slices.SortFunc(stages, func(a, b batch.InFlightSpan) int { return cmp.Compare(a.Span.From, b.Span.From) })
+	idle, since := time.Duration(0), baselineWarmup
 	for _, x := range stages {
-		if gap := min(x.Span.From, ends) - since; gap > wait {
-			idle += gap - wait/2
+		if gap := min(x.Span.From, end) - since; gap > fetchMaxWait {
+			idle += gap - fetchMaxWait/2
 		} else if gap > 0 {
-			idle += time.Duration(float64(gap) * float64(gap) / float64(2*wait))
+			idle += time.Duration(float64(gap) * float64(gap) / float64(2*fetchMaxWait))
 		}
 		since = max(since, x.Span.To)
 	}

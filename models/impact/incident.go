@@ -1,10 +1,10 @@
-// Package impact asks the truth model what an incident costs: for how long partitions
-// have no leader, no acknowledgement and no reader, and which records go. A day buys
-// these times here and counts volumes itself.
+// Package impact estimates the impact of an incident by simulating it in the batch model: how long
+// partitions are leaderless, how long producers and consumers stall, and which records are lost.
+// The flow model samples these times here and computes volumes itself.
 //
-// What is simulated is a slice: the brokers that an incident hits and as few others as it
-// takes, one topic, consumers that process at once. What a price depends on is its key;
-// alike topics share it.
+// Each incident is simulated in a reduced scenario: the affected brokers plus as few others as
+// necessary, one topic, and consumers that process instantly. Samples are cached by everything that
+// they depend on, so topics with the same settings share them.
 package impact
 
 import (
@@ -14,69 +14,71 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// An Incident is what breaks, as a topic of the day meets it.
+// An Incident is a sequence of faults as it affects one topic of the full scenario.
 type Incident struct {
-	Topic int // in the day's Spec: its settings, its writers and its readers
-	// Faults follow each other. At counts from the first one's beginning. A broker that
-	// they name is one of the incident's own, 1..Brokers. Where many break alike, as in a rack,
-	// a few with the lowest numbers stand for all in Classes; the others are there for clients
-	// that ask any broker and find a dead one. TargetEach stands for all brokers that are not
-	// the incident's.
-	Faults  []scenario.Fault
-	Brokers int       // that they hit
-	Rate    unit.Rate // records a second and partition
-	Busy    float64   // the share of the machines' busiest resource that other load takes
-	Classes []Class   // of the topic's partitions that are hit
-	Led     float64   // the share of the topic's partitions that the incident's brokers led; 0: not known
-	// Kept is for how long the topic's records had been kept when the first fault came: a
-	// partition whose last copy is destroyed loses them all.
-	Kept time.Duration
-	Rack string // of the first broker that breaks; for a Replay, which has racks of its own
+	Topic int // index into Spec.Topics of the full scenario
+	// Faults are in chronological order, and At is relative to the start of the first one. Their
+	// broker numbers are local to the incident, 1..Brokers. When many brokers fail in the same way,
+	// as in a rack, the lowest-numbered few represent all of them in Classes; the rest are included
+	// because clients that contact an arbitrary broker may pick a dead one. TargetEach means all
+	// brokers outside the incident.
+	Faults      []scenario.Fault
+	Brokers     int              // number of brokers that the faults affect
+	Rate        unit.Rate        // records/s per partition
+	Utilization float64          // fraction of the brokers' busiest resource used by other load
+	Classes     []PlacementClass // placements of the topic's affected partitions
+	LedShare    float64          // fraction of the topic's partitions led by the affected brokers; 0 if unknown
+	// LogAge is how long the topic had been accumulating records when the first fault started. A
+	// partition whose last replica is destroyed loses all of them.
+	LogAge time.Duration
+	Rack   string // rack of the first failed broker; only used to name the racks of a Replay
 }
 
-// A Class is where the replicas of a partition stand, preferred leader first: each on
-// one of the incident's brokers, or on none (0). Where the order of followers is without
-// effect, who asks lists those on the incident's brokers first, in ascending order.
-type Class string // a byte a replica: "\x01\x00\x00" is led by the incident's broker 1
+// A PlacementClass describes where the replicas of a partition are, preferred leader first: each is
+// on one of the incident's brokers, or on an unaffected broker (0). If the order of the followers
+// does not matter, the caller lists those on the incident's brokers first, in ascending order.
+type PlacementClass string // one byte per replica: "\x01\x00\x00" is led by the incident's broker 1
 
-// An Outcome is what one simulated incident did to a partition of a class.
+// An Outcome is the effect of one simulated incident on a partition of one placement class.
 type Outcome struct {
-	Writes Span   // for how long offered records waited for an acknowledgement, at most
-	Reads  []Read // by group that reads the topic
+	ProduceStall Span           // longest wait of a record for its acknowledgement
+	Groups       []GroupOutcome // one per consumer group of the topic
 
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
-	Shrunk   time.Duration // until the ISR lost a copy, from when on it is UnderReplicated
-	Failover time.Duration // until another leader was registered; 0: none was needed
+	ISRShrinkDelay time.Duration // time until the ISR lost a replica and UnderReplicated began
+	Failover       time.Duration // time until a new leader was registered; 0 if none was needed
 
-	// Tail is what the death of a leader costs by chance, beside LostAcked: each partition of
-	// the class draws its own.
-	Tail Tail
+	// UnreplicatedTail is the distribution of acknowledged records that are lost with the leader,
+	// in addition to LostAcked. Each partition of the class draws from it independently.
+	UnreplicatedTail TailDistribution
 
-	// Records and changes, on average over the partitions of the class.
-	LostAcked, Truncated, Phantom, Duplicated float64
-	LostUnconfirmed                           float64 // sent with acks=0
-	Clean, Unclean, Shrinks, Expands          float64
+	// Counts of records, elections and ISR changes, averaged over the partitions of the class.
+	LostAcked, Truncated, Phantom, Duplicated                float64
+	LostAcksZero                                             float64 // lost records that were sent with acks=0
+	CleanElections, UncleanElections, ISRShrinks, ISRExpands float64
 }
 
-// A Read is what the readers of one group met. Each reader is on its own: one finds the
-// new leader at once, another one after its back-off.
-type Read struct {
-	Readers    []Span // for how long a record waited, from when it was offered, for a reader that processes at once, at most
-	Silences   []Span // for how long each reader had no answer, whether there was a record or not
-	Lags       []Span // the last part of each reader's wait, in which it saw the waiting records as lag; may be empty
-	Disordered float64
+// A GroupOutcome is the effect of an incident on the consumers of one group. Its slices have one
+// entry per consumer, because consumers recover independently: one finds the new leader at once,
+// another only after its back-off.
+type GroupOutcome struct {
+	RecordWaits []Span // longest time from offering a record until it is consumed, with instant processing
+	FetchStalls []Span // time without any fetch response, whether or not records were waiting
+	VisibleLags []Span // final part of each wait, in which the records showed as lag; may be empty
+	OutOfOrder  float64
 
-	// Unread is what readers had not read when their leader fell silent: each partition of the class draws
-	// its own. It waits for as long as they have no answer.
-	Unread Tail
+	// UnreadTail is the distribution of records that were not yet consumed when the leader became
+	// unresponsive. Each partition of the class draws from it independently. The records wait until
+	// the fetch stall ends.
+	UnreadTail TailDistribution
 }
 
-// A Span is a time since the first fault's beginning; none has equal ends, and what never ends ends at
-// scenario.Forever.
+// A Span is a time interval relative to the start of the first fault. An empty span has From == To,
+// and a span that never ends has To == scenarios.Forever.
 type Span struct{ From, To time.Duration }
 
-// length is for how long it lasts: Forever where it has no end.
+// length returns the duration of s, or scenarios.Forever if s never ends.
 func (s Span) length() time.Duration {
 	if s.To == scenario.Forever {
 		return s.To

@@ -9,219 +9,226 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// outcome is what a simulated incident did to a class, for groups of these kinds.
-func (l *lot) outcome(view *batch.View, class Class, t *timeline, readers []int) Outcome {
-	o := l.outcomeOf(view, class, t)
-	kinds := o.Reads
-	o.Reads = make([]Read, len(readers))
-	for g, kind := range readers {
-		o.Reads[g] = kinds[kind]
-		o.Reads[g].Readers, o.Reads[g].Silences = slices.Clone(kinds[kind].Readers), slices.Clone(kinds[kind].Silences)
-		o.Reads[g].Lags = slices.Clone(kinds[kind].Lags)
+// outcomePerGroup returns the effect of a sample on a placement class, with one GroupOutcome for
+// each entry of kindByGroup.
+func (set *sampleSet) outcomePerGroup(view *batch.FaultImpact, class PlacementClass, t *timeline, kindByGroup []int) Outcome {
+	o := set.outcomePerGroupKind(view, class, t)
+	kinds := o.Groups
+	o.Groups = make([]GroupOutcome, len(kindByGroup))
+	for g, kind := range kindByGroup {
+		o.Groups[g] = kinds[kind]
+		o.Groups[g].RecordWaits, o.Groups[g].FetchStalls = slices.Clone(kinds[kind].RecordWaits), slices.Clone(kinds[kind].FetchStalls)
+		o.Groups[g].VisibleLags = slices.Clone(kinds[kind].VisibleLags)
 	}
 	return o
 }
 
-// outcomeOf has each kind of group once.
-func (l *lot) outcomeOf(view *batch.View, class Class, t *timeline) Outcome {
+// outcomePerGroupKind returns the effect of a sample on a placement class, with one GroupOutcome
+// per kind of group.
+func (set *sampleSet) outcomePerGroupKind(view *batch.FaultImpact, class PlacementClass, t *timeline) Outcome {
 	first := 0
-	for _, c := range l.order.classes {
+	for _, c := range set.key.classes {
 		if c == class {
 			break
 		}
-		first += l.order.samples(c)
+		first += set.key.partitionsInClass(c)
 	}
-	return outcomeOf(view.Partitions[first:first+l.order.samples(class)], t, float64(l.order.rate()))
+	return mergePartitions(view.Partitions[first:first+set.key.partitionsInClass(class)], t, float64(set.key.rate()))
 }
 
-// outcomeOf puts the partitions of a class together: the worst times of them, as failover is
-// one draw for all, and counts on average.
-func outcomeOf(partitions []batch.PartitionView, t *timeline, rate float64) Outcome {
+// mergePartitions combines the partitions of one class into an Outcome. It takes the maximum of the
+// times, because all partitions share one failover, and the mean of the counts.
+func mergePartitions(partitions []batch.PartitionImpact, t *timeline, rate float64) Outcome {
 	var o Outcome
 	share := 1 / float64(len(partitions))
-	o.Reads = make([]Read, len(partitions[0].Reads))
+	o.Groups = make([]GroupOutcome, len(partitions[0].Groups))
 	for i := range partitions {
 		p := &partitions[i]
-		o.Writes = longer(o.Writes, t.span(p.Stall))
-		o.Leaderless = max(o.Leaderless, t.length(p, p.Leaderless, func(s batch.PartitionState) bool { return s.Leaderless }))
-		o.UnderReplicated = max(o.UnderReplicated, t.length(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
-		o.UnderMinISR = max(o.UnderMinISR, t.length(p, p.UnderMinISR, func(s batch.PartitionState) bool { return s.UnderMinISR }))
-		o.Unavailable = max(o.Unavailable, t.length(p, p.Unavailable, func(s batch.PartitionState) bool { return s.Unavailable }))
-		if p.Shrunk > t.calm {
-			o.Shrunk = max(o.Shrunk, t.asked(p.Shrunk-t.calm))
+		o.ProduceStall = longerSpan(o.ProduceStall, t.incidentSpan(p.Stall))
+		o.Leaderless = max(o.Leaderless, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool { return s.Leaderless }))
+		o.UnderReplicated = max(o.UnderReplicated, t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
+		o.UnderMinISR = max(o.UnderMinISR, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool { return s.UnderMinISR }))
+		o.Unavailable = max(o.Unavailable, t.stateDuration(p, p.Unavailable, func(s batch.PartitionState) bool { return s.Unavailable }))
+		if p.FirstShrinkAt > t.warmup {
+			o.ISRShrinkDelay = max(o.ISRShrinkDelay, t.incidentTime(p.FirstShrinkAt-t.warmup))
 		}
 		if p.Failover > 0 {
-			o.Failover = max(o.Failover, p.Failover+t.passed(p, func(s batch.PartitionState) bool { return s.Leaderless }))
+			o.Failover = max(o.Failover, p.Failover+t.skippedTimeInState(p, func(s batch.PartitionState) bool { return s.Leaderless }))
 		}
-		acked, truncated := t.losses(p, rate)
+		acked, truncated := t.scaledLosses(p, rate)
 		o.LostAcked += share * acked
 		o.Truncated += share * truncated
-		o.LostUnconfirmed += share * float64(p.LostUnconfirmed)
+		o.LostAcksZero += share * float64(p.LostUnconfirmed)
 		o.Phantom += share * float64(p.Phantom)
 		o.Duplicated += share * float64(p.Duplicated)
-		o.Clean += share * float64(p.Clean)
-		o.Unclean += share * float64(p.Unclean)
-		o.Shrinks += share * float64(p.Shrinks)
-		o.Expands += share * float64(p.Expands)
-		for g := range p.Reads {
-			o.Reads[g].Readers = append(o.Reads[g].Readers, t.span(p.Reads[g].Wait))
-			o.Reads[g].Silences = append(o.Reads[g].Silences, t.span(p.Reads[g].Silence))
-			o.Reads[g].Lags = append(o.Reads[g].Lags, t.lag(&p.Reads[g], p.Stall))
-			o.Reads[g].Disordered += share * float64(p.Reads[g].Disordered)
+		o.CleanElections += share * float64(p.CleanElections)
+		o.UncleanElections += share * float64(p.UncleanElections)
+		o.ISRShrinks += share * float64(p.ISRShrinks)
+		o.ISRExpands += share * float64(p.ISRExpands)
+		for g := range p.Groups {
+			o.Groups[g].RecordWaits = append(o.Groups[g].RecordWaits, t.incidentSpan(p.Groups[g].LongestWait))
+			o.Groups[g].FetchStalls = append(o.Groups[g].FetchStalls, t.incidentSpan(p.Groups[g].LongestFetchGap))
+			o.Groups[g].VisibleLags = append(o.Groups[g].VisibleLags, t.visibleLag(&p.Groups[g], p.Stall))
+			o.Groups[g].OutOfOrder += share * float64(p.Groups[g].OutOfOrder)
 		}
 	}
 	return o
 }
 
-// noticed is the shortest wait that an outcome tells: less than that is a batch that was
-// filled, sent and copied as always.
-const noticed = 100 * time.Millisecond
+// minReportedWait is the shortest wait that an Outcome reports. Shorter waits are the normal time
+// to fill, send and replicate a batch.
+const minReportedWait = 100 * time.Millisecond
 
-// answered is the longest time between two answers of a healthy partition.
-const answered = time.Second
+// maxHealthyResponseGap is the longest time between two responses from a healthy partition.
+const maxHealthyResponseGap = time.Second
 
-// span is a gap in the time of the incident. One without an end stays so.
-func (t *timeline) span(g batch.Gap) Span {
-	if g.To-g.From < noticed {
+// incidentSpan converts a gap from simulated time to incident time. A gap that never ends keeps its
+// open end.
+func (t *timeline) incidentSpan(g batch.Interval) Span {
+	if g.To-g.From < minReportedWait {
 		return Span{}
 	}
-	// A gap begins with the last answer, a moment before the fault that is its reason.
-	from := max(0, g.From-t.calm)
-	span := Span{max(0, t.asked(from+answered)-answered), scenario.Forever}
+	// A gap begins at the last response, shortly before the fault that caused it.
+	from := max(0, g.From-t.warmup)
+	span := Span{max(0, t.incidentTime(from+maxHealthyResponseGap)-maxHealthyResponseGap), scenario.Forever}
 	if g.To != scenario.Forever {
-		span.To = t.asked(g.To - t.calm)
+		span.To = t.incidentTime(g.To - t.warmup)
 	}
 	return span
 }
 
-// lag is when the records that a reader waited for were visible as lag. Records that wait in a producer
-// during a stall are not, even if an earlier record of the partition is.
-func (t *timeline) lag(read *batch.ReadView, stall batch.Gap) Span {
-	if t.span(read.Wait) == (Span{}) {
+// visibleLag returns the span in which the records that a consumer waited for showed as lag.
+// Records buffered in a producer during a stall do not show as lag, even if an earlier record of
+// the partition does.
+func (t *timeline) visibleLag(read *batch.GroupImpact, stall batch.Interval) Span {
+	if t.incidentSpan(read.LongestWait) == (Span{}) {
 		return Span{}
 	}
-	from := read.Wait.To - read.Visible
-	if t.span(stall) != (Span{}) && stall.From < read.Wait.To {
-		from = max(from, min(stall.To, read.Wait.To))
+	from := read.LongestWait.To - read.VisibleLag
+	if t.incidentSpan(stall) != (Span{}) && stall.From < read.LongestWait.To {
+		from = max(from, min(stall.To, read.LongestWait.To))
 	}
-	return Span{t.asked(max(0, from-t.calm)), t.asked(read.Wait.To - t.calm)}
+	return Span{t.incidentTime(max(0, from-t.warmup)), t.incidentTime(read.LongestWait.To - t.warmup)}
 }
 
-// length is for how long something was so, in the time of the incident. At the end of the run that is
-// for good.
-func (t *timeline) length(p *batch.PartitionView, simulated time.Duration, so func(batch.PartitionState) bool) time.Duration {
-	if so(p.Held[len(p.Held)-1]) {
+// stateDuration converts the simulated time that a partition spent in a state to incident time. It
+// returns scenarios.Forever if the partition is still in that state at the end of the run.
+func (t *timeline) stateDuration(p *batch.PartitionImpact, simulated time.Duration, inState func(batch.PartitionState) bool) time.Duration {
+	if inState(p.States[len(p.States)-1]) {
 		return scenario.Forever
 	}
-	return max(0, simulated+t.passed(p, so))
+	return max(0, simulated+t.skippedTimeInState(p, inState))
 }
 
-// passed is by how much longer something was so than in the simulated incident: by what each wait is longer
-// at whose end it was still so.
-func (t *timeline) passed(p *batch.PartitionView, so func(batch.PartitionState) bool) time.Duration {
+// skippedTimeInState returns how much longer a partition is in a state in the incident than in the
+// simulation. It sums the time cut from each wait at whose end the partition was still in that
+// state.
+func (t *timeline) skippedTimeInState(p *batch.PartitionImpact, inState func(batch.PartitionState) bool) time.Duration {
 	sum := time.Duration(0)
-	for i := 1; i < len(p.Held)-1; i++ {
-		if so(p.Held[i]) {
-			sum += t.later[i] - t.later[i-1]
+	for i := 1; i < len(p.States)-1; i++ {
+		if inState(p.States[i]) {
+			sum += t.offsets[i] - t.offsets[i-1]
 		}
 	}
 	return sum
 }
 
-// losses are the acknowledged records that were lost, and truncated. Where a wait was shortened,
-// the share that was lost of the records some seconds before its end was lost all the while, of so many
-// a second.
-func (t *timeline) losses(p *batch.PartitionView, rate float64) (acked, truncated float64) {
+// scaledLosses returns the numbers of acknowledged records that were lost and truncated. For each
+// shortened wait, it applies the loss ratio measured a few seconds before the end of the wait to
+// the skipped time, at rate records/s.
+func (t *timeline) scaledLosses(p *batch.PartitionImpact, rate float64) (acked, truncated float64) {
 	acked, truncated = float64(p.LostAcked), float64(p.Truncated)
-	for i, lost := range p.Long {
-		if i > 0 && t.losesMachines(i) { // and only what was not synced yet
+	for i, lost := range p.SteadyLosses {
+		if i > 0 && t.hasMachineLossAt(i) { // a machine loss only destroys unsynced records
 			continue
 		}
-		if lost.Made == 0 {
+		if lost.Generated == 0 {
 			continue
 		}
-		made := t.longer(i).Seconds() * rate
-		acked += made * float64(lost.Acked) / float64(lost.Made)
-		truncated += made * float64(lost.Truncated) / float64(lost.Made)
+		skippedRecords := t.skippedBefore(i).Seconds() * rate
+		acked += skippedRecords * float64(lost.LostAcked) / float64(lost.Generated)
+		truncated += skippedRecords * float64(lost.Truncated) / float64(lost.Generated)
 	}
 	return max(0, acked), max(0, truncated)
 }
 
-func longer(a, b Span) Span {
+func longerSpan(a, b Span) Span {
 	if b.To-b.From > a.To-a.From {
 		return b
 	}
 	return a
 }
 
-// durations, spans and records are what an outcome is made of, for what is done to all of them.
-func (o *Outcome) durations() []*time.Duration {
-	return []*time.Duration{&o.Leaderless, &o.UnderReplicated, &o.UnderMinISR, &o.Unavailable, &o.Shrunk, &o.Failover}
+// durationFields returns pointers to the durations of o, so that they can be updated in a loop.
+func (o *Outcome) durationFields() []*time.Duration {
+	return []*time.Duration{&o.Leaderless, &o.UnderReplicated, &o.UnderMinISR, &o.Unavailable, &o.ISRShrinkDelay, &o.Failover}
 }
 
-func (o *Outcome) spans() []*Span {
-	all := []*Span{&o.Writes}
-	for g := range o.Reads {
-		for r := range o.Reads[g].Readers {
-			all = append(all, &o.Reads[g].Readers[r], &o.Reads[g].Silences[r], &o.Reads[g].Lags[r])
+func (o *Outcome) spanFields() []*Span {
+	all := []*Span{&o.ProduceStall}
+	for g := range o.Groups {
+		for r := range o.Groups[g].RecordWaits {
+			all = append(all, &o.Groups[g].RecordWaits[r], &o.Groups[g].FetchStalls[r], &o.Groups[g].VisibleLags[r])
 		}
 	}
 	return all
 }
 
-func (o *Outcome) records() []*float64 {
-	all := []*float64{&o.LostAcked, &o.Truncated, &o.Phantom, &o.Duplicated, &o.LostUnconfirmed}
-	for g := range o.Reads {
-		all = append(all, &o.Reads[g].Disordered)
+func (o *Outcome) recordCountFields() []*float64 {
+	all := []*float64{&o.LostAcked, &o.Truncated, &o.Phantom, &o.Duplicated, &o.LostAcksZero}
+	for g := range o.Groups {
+		all = append(all, &o.Groups[g].OutOfOrder)
 	}
 	return all
 }
 
-func (o *Outcome) changes() []*float64 {
-	return []*float64{&o.Clean, &o.Unclean, &o.Shrinks, &o.Expands}
+func (o *Outcome) eventCountFields() []*float64 {
+	return []*float64{&o.CleanElections, &o.UncleanElections, &o.ISRShrinks, &o.ISRExpands}
 }
 
-// approach moves an outcome by a share of the way to the same incident's at another load.
-func (o *Outcome) approach(to *Outcome, share float64) {
-	others := to.durations()
-	for i, d := range o.durations() {
-		approach(d, *others[i], share)
+// interpolate moves o by the given fraction towards the outcome of the same incident at another
+// load.
+func (o *Outcome) interpolate(to *Outcome, fraction float64) {
+	others := to.durationFields()
+	for i, d := range o.durationFields() {
+		interpolateDuration(d, *others[i], fraction)
 	}
-	spans := to.spans()
-	for i, s := range o.spans() {
+	spans := to.spanFields()
+	for i, s := range o.spanFields() {
 		if other := *spans[i]; *s != (Span{}) && other != (Span{}) {
-			approach(&s.From, other.From, share)
-			approach(&s.To, other.To, share)
-		} else if share >= 0.5 { // no time lies between one and none
+			interpolateDuration(&s.From, other.From, fraction)
+			interpolateDuration(&s.To, other.To, fraction)
+		} else if fraction >= 0.5 { // an empty span cannot be interpolated, so take the nearer one
 			*s = other
 		}
 	}
-	counts := append(to.records(), to.changes()...)
-	for i, n := range append(o.records(), o.changes()...) {
-		*n = between(*n, *counts[i], share)
+	counts := append(to.recordCountFields(), to.eventCountFields()...)
+	for i, n := range append(o.recordCountFields(), o.eventCountFields()...) {
+		*n = interpolateCount(*n, *counts[i], fraction)
 	}
 }
 
-func approach(d *time.Duration, to time.Duration, share float64) {
+func interpolateDuration(d *time.Duration, to time.Duration, fraction float64) {
 	if *d != scenario.Forever && to != scenario.Forever {
-		*d += time.Duration(min(share, 1) * float64(to-*d))
-	} else if share >= 0.5 {
+		*d += time.Duration(min(fraction, 1) * float64(to-*d))
+	} else if fraction >= 0.5 {
 		*d = to
 	}
 }
 
-// between is a number of records at a load between two: along the power of the load that joins
-// them, or a straight line where there is none at one.
-func between(a, b, share float64) float64 {
+// interpolateCount returns a count at a load between two steps. It follows the power law through
+// both counts, or a straight line if either is zero.
+func interpolateCount(a, b, fraction float64) float64 {
 	if a > 0 && b > 0 {
-		return a * math.Pow(b/a, share)
+		return a * math.Pow(b/a, fraction)
 	}
-	return a + min(share, 1)*(b-a)
+	return a + min(fraction, 1)*(b-a)
 }
 
-// scale gives the day's records for the simulated ones.
-func (o *Outcome) scale(records float64) {
-	for _, n := range o.records() {
-		*n *= records
+// scaleRecords multiplies all record counts by factor, converting simulated records to records of
+// the full scenario.
+func (o *Outcome) scaleRecords(factor float64) {
+	for _, n := range o.recordCountFields() {
+		*n *= factor
 	}
 }

@@ -7,15 +7,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestReadersOfALostRackGoOnBeforeItReturns: clients that try to reach a machine which is
-// gone take over a minute, and not until it is back an hour later.
-func TestReadersOfALostRackGoOnBeforeItReturns(t *testing.T) {
+// TestConsumersResumeBeforeLostRackReturns checks that clients which try to connect to a lost
+// machine resume within minutes, not when the machine returns an hour later.
+func TestConsumersResumeBeforeLostRackReturns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it buys an hour of three brokers, a dozen times")
 	}
 	t.Parallel()
-	m := NewMarket(parsed(t, quietDay), Options{Incidents: 12, Workers: 2})
-	lost := crash(0, 10, time.Hour)
+	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SampleCount: 12, Workers: 2})
+	lost := crashIncident(0, 10, time.Hour)
 	lost.Brokers = 3
 	lost.Faults = nil
 	for node := 1; node <= 3; node++ {
@@ -23,14 +23,14 @@ func TestReadersOfALostRackGoOnBeforeItReturns(t *testing.T) {
 			At: 12 * time.Hour, Kind: scenario.MachineLoss, Duration: time.Hour, Target: scenario.Target{Kind: scenario.TargetBroker, Node: node},
 		})
 	}
-	for i := range m.Incidents() {
-		outcomes, err := m.Outcomes(t.Context(), lost, i)
+	for i := range sampler.SampleCount() {
+		outcomes, err := sampler.Outcomes(t.Context(), lost, i)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, o := range outcomes {
-			for _, read := range o.Reads[0].Readers {
-				within(t, "time until readers go on", read.To, 0, 3*time.Minute)
+			for _, read := range o.Groups[0].RecordWaits {
+				checkBetween(t, "time until readers go on", read.To, 0, 3*time.Minute)
 			}
 		}
 	}

@@ -8,22 +8,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Steady is how the day's services fare in a state. Acks are those of timelapse.Day.
-func (m *Market) Steady(ctx context.Context, plan *timelapse.Plan, state *timelapse.State, acks [][]time.Duration) (*timelapse.Steady, error) {
-	return m.steady.get(ctx, m.spec.SHA256+state.Key(acks), func(ctx context.Context) (*timelapse.Steady, error) {
-		defer m.bureau.enter("services at the load of an hour")()
-		return plan.Steady(state, acks), ctx.Err()
+// SteadyState returns how the scenario's services perform in the given state. The acks argument has
+// the same meaning as in timelapse.Day.
+func (s *Sampler) SteadyState(ctx context.Context, plan *timelapse.Plan, state *timelapse.State, acks [][]time.Duration) (*timelapse.SteadyState, error) {
+	return s.steadyStates.get(ctx, s.spec.SHA256+state.CacheKey(acks), func(ctx context.Context) (*timelapse.SteadyState, error) {
+		defer s.pool.acquire("services at the load of an hour")()
+		return plan.SimulateSteadyState(state, acks), ctx.Err()
 	})
 }
 
-// servicesOf are the day's services for a slice in which a group calls them. None of those that it reaches publishes.
-func (m *Market) servicesOf(g *scenario.Group) (all []scenario.Service) {
+// servicesCalledBy returns the scenario's services for a reduced scenario, or nil if g calls none.
+// Publishing is removed, since no service that a group reaches publishes records.
+func (s *Sampler) servicesCalledBy(g *scenario.Group) (all []scenario.Service) {
 	if len(g.Processing.Calls) == 0 {
 		return nil
 	}
-	for _, s := range m.spec.Services {
-		s.Publishes = nil
-		all = append(all, s)
+	for _, service := range s.spec.Services {
+		service.Publishes = nil
+		all = append(all, service)
 	}
 	return all
 }

@@ -8,68 +8,71 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 )
 
-// A Tail is how many records of a partition wait at a random instant: acknowledged ones that its leader
-// has alone, which its death costs, or written ones that a group has not read. It is mostly none.
-type Tail struct {
-	records []int64   // that it may be, ascending
-	upTo    []float64 // the chance of so many or fewer, but of some
-	times   float64   // how many times as often it is that many
+// A TailDistribution is the distribution of the number of records pending in a partition at a
+// random instant. These are either acknowledged records that only the leader has, which are lost if
+// it fails, or written records that a group has not consumed. The number is usually zero.
+type TailDistribution struct {
+	recordCounts     []int64   // possible nonzero values, ascending
+	cumulative       []float64 // probability of 1 to recordCounts[i] records
+	probabilityScale float64   // multiplies all probabilities in cumulative
 }
 
-// Draw is the number of records that a uniform draw from 0 to 1 stands for.
-func (t *Tail) Draw(uniform float64) int64 {
-	for i, chance := range t.upTo {
-		if uniform < chance*t.times {
-			return t.records[i]
+// Draw maps a uniform random number between 0 and 1 to a number of records.
+func (t *TailDistribution) Draw(uniform float64) int64 {
+	for i, probability := range t.cumulative {
+		if uniform < probability*t.probabilityScale {
+			return t.recordCounts[i]
 		}
 	}
 	return 0
 }
 
-// None says whether it is none for sure.
-func (t *Tail) None() bool { return len(t.upTo) == 0 }
+// IsEmpty reports whether the number of records is always zero.
+func (t *TailDistribution) IsEmpty() bool { return len(t.cumulative) == 0 }
 
-// lawOf is how many records of a partition are at a stage at once, over all instants of quiet runs.
-func lawOf(runs []quietRun, stage func(*batch.UnderWay) []batch.Stage) Tail {
-	spent := map[int64]time.Duration{} // by number of records
+// tailDistributionOf returns the distribution, over all instants of the baseline runs, of how many
+// records of a partition are in the given stage.
+func tailDistributionOf(runs []baselineRun, stage func(*batch.InFlight) []batch.InFlightSpan) TailDistribution {
+	timeByCount := map[int64]time.Duration{} // time spent with each number of records
 	total := time.Duration(0)
 	for i := range runs {
-		for p := range runs[i].underWay {
-			total += quietTime
-			addStages(spent, stage(&runs[i].underWay[p]))
+		for p := range runs[i].inFlight {
+			total += baselineDuration
+			addTimeByRecordCount(timeByCount, stage(&runs[i].inFlight[p]))
 		}
 	}
-	t := Tail{times: 1}
-	for n := range spent { // order: sorted below
-		t.records = append(t.records, n)
+	t := TailDistribution{probabilityScale: 1}
+	for n := range timeByCount { // order: sorted below
+		t.recordCounts = append(t.recordCounts, n)
 	}
-	slices.Sort(t.records)
+	slices.Sort(t.recordCounts)
 	sum := time.Duration(0)
-	for _, n := range t.records {
-		sum += spent[n]
-		t.upTo = append(t.upTo, float64(sum)/float64(total))
+	for _, n := range t.recordCounts {
+		sum += timeByCount[n]
+		t.cumulative = append(t.cumulative, float64(sum)/float64(total))
 	}
 	return t
 }
 
-// addStages adds for how long so many records of a partition were there at once.
-func addStages(spent map[int64]time.Duration, stages []batch.Stage) {
+// addTimeByRecordCount adds to timeByCount[n] the time during which exactly n records of a
+// partition were in the stage.
+func addTimeByRecordCount(timeByCount map[int64]time.Duration, stages []batch.InFlightSpan) {
 	type change struct {
 		at      time.Duration
 		records int64
 	}
 	var changes []change
 	for _, x := range stages {
-		if x.Span.From >= settling && x.Span.To <= settling+quietTime {
+		if x.Span.From >= baselineWarmup && x.Span.To <= baselineWarmup+baselineDuration {
 			changes = append(changes, change{x.Span.From, x.Records}, change{x.Span.To, -x.Records})
 		}
 	}
 	slices.SortFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
-	there := int64(0)
+	pending := int64(0)
 	for i, c := range changes {
-		if there > 0 {
-			spent[there] += c.at - changes[i-1].at
+		if pending > 0 {
+			timeByCount[pending] += c.at - changes[i-1].at
 		}
-		there += c.records
+		pending += c.records
 	}
 }

@@ -9,33 +9,33 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A timeline is when an incident's faults begin and end, and when they do in the incident that
-// is simulated for it. Long waits are shortened there: nothing happens in them any more.
+// A timeline maps the instants at which an incident's faults begin and end to those of its
+// simulation. The simulation shortens long waits, because nothing more happens in them.
 type timeline struct {
-	calm      time.Duration    // how long a slice runs before
-	faults    []scenario.Fault // as simulated, from 0 on
-	simulated []time.Duration  // instants at which they begin or end
-	later     []time.Duration  // by how much the incident's are later
-	kept      time.Duration    // how much longer than in the slice records had been kept before
+	warmup      time.Duration    // simulated time before the first fault
+	faults      []scenario.Fault // with simulated times, starting at 0
+	instants    []time.Duration  // simulated times at which faults begin or end
+	offsets     []time.Duration  // incident time minus simulated time, per instant
+	extraLogAge time.Duration    // log age at the first fault beyond the simulated warmup
 }
 
-// timelineOf shortens the times between the instants of an incident.
-func (m *Market) timelineOf(incident *Incident) *timeline {
-	t := &timeline{faults: slices.Clone(incident.Faults), calm: calmBefore(incident)}
-	t.kept = max(0, incident.Kept-t.calm)
-	asked := batch.FaultInstants(incident.Faults)
-	longest := m.longestWait(incident)
-	for i := range asked {
+// timelineOf returns the timeline of an incident, with its waits shortened and rounded.
+func (s *Sampler) timelineOf(incident *Incident) *timeline {
+	t := &timeline{faults: slices.Clone(incident.Faults), warmup: warmupFor(incident)}
+	t.extraLogAge = max(0, incident.LogAge-t.warmup)
+	original := batch.FaultInstants(incident.Faults)
+	longest := s.maxSimulatedWait(incident)
+	for i := range original {
 		at := time.Duration(0)
 		if i > 0 {
-			at = t.simulated[i-1] + m.waitStep(asked[i]-asked[i-1], max(longest, m.startAfter(incident, asked[i-1])))
+			at = t.instants[i-1] + s.roundWait(original[i]-original[i-1], max(longest, s.rejoinTime(incident, original[i-1])))
 		}
-		t.simulated = append(t.simulated, at)
-		t.later = append(t.later, asked[i]-asked[0]-at)
+		t.instants = append(t.instants, at)
+		t.offsets = append(t.offsets, original[i]-original[0]-at)
 	}
 	instant := func(at time.Duration) time.Duration {
-		i, _ := slices.BinarySearch(asked, at)
-		return t.simulated[i]
+		i, _ := slices.BinarySearch(original, at)
+		return t.instants[i]
 	}
 	for i := range t.faults {
 		f := &t.faults[i]
@@ -47,135 +47,140 @@ func (m *Market) timelineOf(incident *Incident) *timeline {
 	return t
 }
 
-// longer is by how much the incident's time before one of its instants is longer than the
-// simulated one.
-func (t *timeline) longer(instant int) time.Duration {
+// skippedBefore returns how much time the simulation skips in the wait that ends at the given
+// instant.
+func (t *timeline) skippedBefore(instant int) time.Duration {
 	if instant == 0 {
-		return t.kept
+		return t.extraLogAge
 	}
-	return t.later[instant] - t.later[instant-1]
+	return t.offsets[instant] - t.offsets[instant-1]
 }
 
-// losesMachines reports whether machines are lost at one of the incident's instants.
-func (t *timeline) losesMachines(instant int) bool {
+// hasMachineLossAt reports whether a machine loss starts at the instant with the given index.
+func (t *timeline) hasMachineLossAt(instant int) bool {
 	return slices.ContainsFunc(t.faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.MachineLoss && f.At == t.simulated[instant]
+		return f.Kind == scenario.MachineLoss && f.At == t.instants[instant]
 	})
 }
 
-// calmBefore is calm, or for machines that take all copies of a partition along as long as the
-// kernel keeps pages to itself: 30 s, and 5 s until it looks (vm.dirty_expire_centisecs and
-// vm.dirty_writeback_centisecs).
-func calmBefore(incident *Incident) time.Duration {
-	const unsynced = 40 * time.Second
+// warmupFor returns incidentWarmup, or a longer time if a machine loss affects all replicas of a
+// partition. That warmup covers the time for which the kernel keeps dirty pages: 30 s, plus 5 s
+// until the next writeback (vm.dirty_expire_centisecs and vm.dirty_writeback_centisecs).
+func warmupFor(incident *Incident) time.Duration {
+	const writebackTime = 40 * time.Second
 	lost := slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.MachineLoss })
-	if lost && slices.ContainsFunc(incident.Classes, func(c Class) bool { return !c.Survives() }) {
-		return unsynced
+	if lost && slices.ContainsFunc(incident.Classes, func(c PlacementClass) bool { return !c.HasUnaffectedReplica() }) {
+		return writebackTime
 	}
-	return calm
+	return incidentWarmup
 }
 
-// asked is the time in the incident for one in the simulated one.
-func (t *timeline) asked(at time.Duration) time.Duration {
-	i, begins := slices.BinarySearch(t.simulated, at)
-	if !begins {
+// incidentTime converts a simulated time to the corresponding time in the incident.
+func (t *timeline) incidentTime(at time.Duration) time.Duration {
+	i, exact := slices.BinarySearch(t.instants, at)
+	if !exact {
 		i--
 	}
-	return at + t.later[max(0, i)]
+	return at + t.offsets[max(0, i)]
 }
 
-// longestWait is how long nothing more happens at most between two instants of a simulated
-// incident. Controllers take a broker for dead after a session (kafka.md A.8), clients find its
-// successors within 10 s more, and those of a silent one after their own patience.
-func (m *Market) longestWait(incident *Incident) time.Duration {
-	session := m.spec.Clusters[m.spec.Topics[incident.Topic].Cluster].Config.SessionTimeout
+// maxSimulatedWait returns the time after a fault begins or ends beyond which nothing more happens.
+// Controllers fence a broker after its session timeout (kafka.md A.8), and clients find the new
+// leaders within another 10 s. Clients of an unresponsive broker first wait for their own request
+// timeout.
+func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
+	session := s.spec.Clusters[s.spec.Topics[incident.Topic].Cluster].Config.SessionTimeout
 	longest := time.Duration(0)
 	for i := range incident.Faults {
 		switch incident.Faults[i].Kind { //nolint:exhaustive // the others end like a crash
 		case scenario.BrokerStop:
-			longest = max(longest, stopped)
+			longest = max(longest, controlledShutdownTime)
 		case scenario.MachineLoss:
-			longest = max(longest, 2*session+found+m.topics[incident.Topic].patience+connects)
+			longest = max(longest, 2*session+leaderDiscoveryTime+s.topics[incident.Topic].maxRequestTimeout+connectTimeoutAllowance)
 		case scenario.BrokerPause:
-			longest = max(longest, 2*session+found+m.topics[incident.Topic].patience)
-		case scenario.NetworkPartition: // who still reaches the old leader may write to it until it asks anew
-			clients := &m.topics[incident.Topic]
-			longest = max(longest, 2*session+found+max(clients.patience, clients.metadataAge))
+			longest = max(longest, 2*session+leaderDiscoveryTime+s.topics[incident.Topic].maxRequestTimeout)
+		case scenario.NetworkPartition: // clients that reach the old leader may write to it until they refresh metadata
+			clients := &s.topics[incident.Topic]
+			longest = max(longest, 2*session+leaderDiscoveryTime+max(clients.maxRequestTimeout, clients.maxMetadataAge))
 		default:
-			longest = max(longest, 2*session+found)
+			longest = max(longest, 2*session+leaderDiscoveryTime)
 		}
 	}
-	if m.refused(incident) { // what a leader had taken before its ISR became too small waits for that long
-		longest = max(longest, 2*session+found+m.topics[incident.Topic].patience)
+	if s.fallsBelowMinISR(incident) { // records appended before the ISR shrank wait for the request timeout
+		longest = max(longest, 2*session+leaderDiscoveryTime+s.topics[incident.Topic].maxRequestTimeout)
 	}
 	return longest
 }
 
-// startAfter is how long a broker that is started again at an instant can take to rejoin the ISR, or 0 if
-// none is. A shorter simulated wait would let the next fault find it still out of sync.
-func (m *Market) startAfter(incident *Incident, instant time.Duration) time.Duration {
+// rejoinTime returns how long a broker that restarts at the given instant can take to rejoin the
+// ISR, or 0 if no broker restarts then. With a shorter simulated wait, the next fault would find it
+// still out of sync.
+func (s *Sampler) rejoinTime(incident *Incident, instant time.Duration) time.Duration {
 	if !slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Duration != scenario.Forever && f.At+f.Duration == instant }) {
 		return 0
 	}
-	return stopped + m.spec.Clusters[m.spec.Topics[incident.Topic].Cluster].Brokers[0].Hardware.CleanLoad.P99
+	return controlledShutdownTime + s.spec.Clusters[s.spec.Topics[incident.Topic].Cluster].Brokers[0].Hardware.CleanLoad.P99
 }
 
-// refused says whether some partition keeps copies, and fewer than its writers ask for.
-func (m *Market) refused(incident *Incident) bool {
-	topic := &m.spec.Topics[incident.Topic]
-	least := scenario.EffectiveMinISR(topic.Config.MinInsyncReplicas, topic.ReplicationFactor)
-	return m.topics[incident.Topic].confirmed() && slices.ContainsFunc(incident.Classes, func(c Class) bool {
-		left := strings.Count(string(c), "\x00")
-		return left > 0 && left < least
+// fallsBelowMinISR reports whether the topic has an acks=all producer and some partition keeps at
+// least one replica but fewer than min.insync.replicas.
+func (s *Sampler) fallsBelowMinISR(incident *Incident) bool {
+	topic := &s.spec.Topics[incident.Topic]
+	minISR := scenario.EffectiveMinISR(topic.Config.MinInsyncReplicas, topic.ReplicationFactor)
+	return s.topics[incident.Topic].hasAcksAll() && slices.ContainsFunc(incident.Classes, func(c PlacementClass) bool {
+		remaining := strings.Count(string(c), "\x00")
+		return remaining > 0 && remaining < minISR
 	})
 }
 
 const (
-	// stopped is when a broker that hands its leaderships over has ended, and everybody left it.
-	stopped = 10 * time.Second
-	// found is when clients have found a new leader: franz-go's readers within 10 s.
-	found = 12 * time.Second
-	// connects is how much longer clients may take that try to reach a machine which is gone: twice, until
-	// socket.connection.setup.timeout.max.ms, Kafka's default.
-	connects = time.Minute
+	// controlledShutdownTime is how long a broker takes to hand over its leaderships and exit, and
+	// its clients to move away.
+	controlledShutdownTime = 10 * time.Second
+	// leaderDiscoveryTime is how long clients take to find a new leader; franz-go consumers need up
+	// to 10 s.
+	leaderDiscoveryTime = 12 * time.Second
+	// connectTimeoutAllowance is the extra time that clients may spend connecting to a lost
+	// machine: two attempts of up to socket.connection.setup.timeout.max.ms, at Kafka's default.
+	connectTimeoutAllowance = time.Minute
 )
 
-// waitSteps are the steps of times that chance gives: with each its own there would be no end
-// of prices. The shortest is a second.
-const waitSteps = 5 * time.Second
+// waitGranularity is the step to which random waits are rounded, with a minimum of one second.
+// Without rounding, every incident would need its own sample set.
+const waitGranularity = 5 * time.Second
 
-// waitStep is the simulated time for one between two instants: itself where the day's scenario
-// names it, else the nearest step.
-func (m *Market) waitStep(wait, longest time.Duration) time.Duration {
+// roundWait returns the simulated length of a wait between two instants, at most longest. Waits
+// that the scenario specifies are kept exactly, and others are rounded to waitGranularity.
+func (s *Sampler) roundWait(wait, longest time.Duration) time.Duration {
 	switch {
 	case wait >= longest:
 		return longest
-	case m.named[wait]:
+	case s.exactWaits[wait]:
 		return wait
 	}
-	return max(time.Second, wait.Round(waitSteps))
+	return max(time.Second, wait.Round(waitGranularity))
 }
 
-// longestNamed is beyond what is simulated as it is named.
-const longestNamed = 5 * time.Minute
+// maxExactWait is the longest configured wait that is simulated without rounding.
+const maxExactWait = 5 * time.Minute
 
-// namedTimes are the times between any two instants of the faults that a scenario plans, and for
-// how long those are away that fail at random, where it says a time.
-func namedTimes(spec *scenario.Spec) map[time.Duration]bool {
-	random := func(f scenario.Fault) bool { return f.Process != nil }
-	named, instants := make(map[time.Duration]bool), batch.FaultInstants(slices.DeleteFunc(slices.Clone(spec.Faults), random))
+// configuredWaits returns the waits that a scenario specifies exactly: the times between any two
+// instants of its planned faults, and the fixed downtimes of its random faults.
+func configuredWaits(spec *scenario.Spec) map[time.Duration]bool {
+	isRandom := func(f scenario.Fault) bool { return f.Process != nil }
+	waits, instants := make(map[time.Duration]bool), batch.FaultInstants(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; random(*f) && f.Process.Duration.Distribution == scenario.FixedTime && f.Process.Duration.Mean <= longestNamed {
-			named[f.Process.Duration.Mean] = true
+		if f := &spec.Faults[i]; isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedTime && f.Process.Duration.Mean <= maxExactWait {
+			waits[f.Process.Duration.Mean] = true
 		}
 	}
 	for i, from := range instants {
 		for _, to := range instants[i+1:] {
-			if to-from > longestNamed {
+			if to-from > maxExactWait {
 				break
 			}
-			named[to-from] = true
+			waits[to-from] = true
 		}
 	}
-	return named
+	return waits
 }

@@ -2,23 +2,24 @@ package kafka
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// A NodeView is what a Java client's choice of a broker depends on: its connection there.
+// A NodeView is the state of a Java client's connection to one broker, as needed by
+// LeastLoadedNode.
 type NodeView struct {
-	Ready      bool     // it is open and takes another request
-	Connecting bool     // it is being made
-	Barred     bool     // it is full, or its end is too young for another attempt, or metadata does not name the broker
-	InFlight   int      // requests without an answer
-	Tried      sim.Time // last attempt to connect, or end of a connection
+	Ready       bool     // the connection is open and can take another request
+	Connecting  bool     // the connection is being established
+	Unavailable bool     // at its in-flight limit, in reconnect backoff, or missing from the metadata
+	InFlight    int      // requests awaiting a response
+	LastAttempt sim.Time // time of the last connection attempt or disconnect
 }
 
-// LeastLoadedNode is whom a Java client asks what any broker knows: one that it is connected
-// to, with as few requests in flight as possible; else one to which it is connecting; else
-// the one that it has not tried for the longest time. It looks at all n from number first
-// on, and returns -1 if there is none (NetworkClient.leastLoadedNode).
+// LeastLoadedNode picks the broker to which a Java client sends a request that any broker can
+// serve. It prefers the ready connection with the fewest requests in flight, then a connection
+// being established, then the broker with the oldest connection attempt. It scans all n nodes
+// starting at index first, and returns -1 if none is usable (NetworkClient.leastLoadedNode).
 func LeastLoadedNode(n, first int, node func(i int) NodeView) int {
 	ready, connecting, idle := -1, -1, -1
 	var load int
-	var tried sim.Time
+	var oldestAttempt sim.Time
 	for k := range n {
 		i := (first + k) % n
 		switch v := node(i); {
@@ -28,9 +29,9 @@ func LeastLoadedNode(n, first int, node func(i int) NodeView) int {
 			}
 		case v.Connecting:
 			connecting = i
-		case !v.Barred:
-			if idle < 0 || v.Tried < tried {
-				idle, tried = i, v.Tried
+		case !v.Unavailable:
+			if idle < 0 || v.LastAttempt < oldestAttempt {
+				idle, oldestAttempt = i, v.LastAttempt
 			}
 		}
 	}

@@ -1,16 +1,15 @@
-// Package kafka holds Kafka's rules as pure state machines: what a controller,
-// a partition leader, a follower, a producer, a group coordinator and a group
-// member do, given what they have seen. It has no clock, no queue and no
-// randomness: time and draws are arguments. A machine takes a small input value and
-// appends small effect values to a slice that the caller owns. The batch plane turns
-// effects into events and feeds what happened back in; days drive the same machines.
+// Package kafka implements Kafka's rules as pure state machines for the controller, partition
+// leader, follower, producer, group coordinator and group member. It has no clock, queue or
+// randomness: time and random draws are arguments. A state machine takes a small input value and
+// appends small effect values to a slice owned by the caller. The batch model turns effects into
+// events and feeds the outcomes back in; the flow model drives the same state machines.
 //
-// State is flat: integer ids into slices. Replica sets are bit masks over the assignment
-// order of a partition (ReplicaSet), which is also the order in which Kafka elects.
+// State is flat: integer ids index into slices. Replica sets are bit masks over the assignment
+// order of a partition (ReplicaSet), which is also the order in which Kafka elects leaders.
 //
-// README.md has the rules with their sources, and comments cite its sections, as in
-// kafka.md A.8. Files are named as in Kafka 4.3.1's tree (metadata/, core/, server/,
-// storage/, clients/, group-coordinator/, raft/).
+// docs/kafka.md lists the rules with their sources, and comments cite its sections, as in kafka.md
+// A.8. Source file names refer to the Kafka 4.3.1 tree (metadata/, core/, server/, storage/,
+// clients/, group-coordinator/, raft/).
 package kafka
 
 import "math/bits"
@@ -24,30 +23,30 @@ type LeaderEpoch int32
 // PartitionEpoch counts the controller's changes to a partition.
 type PartitionEpoch int32
 
-// BrokerEpoch names one registration of a broker; NoBrokerEpoch is sent by a
-// process that has not registered yet.
+// BrokerEpoch identifies one registration of a broker. A process that has not registered yet sends
+// NoBrokerEpoch.
 type BrokerEpoch int64
 
-// NoBrokerEpoch is -1 on the wire: "not known".
+// NoBrokerEpoch means that the broker epoch is unknown. It is -1 in the Kafka protocol.
 const NoBrokerEpoch BrokerEpoch = -1
 
 // BrokerID is a broker's node id, 1..n in a scenario.
 type BrokerID int32
 
-// NoBroker is -1 on the wire.
+// NoBroker means that there is no broker. It is -1 in the Kafka protocol.
 const NoBroker BrokerID = -1
 
-// PartitionID is the index of a partition among all of a cluster.
+// PartitionID is the index of a partition among all partitions of a cluster.
 type PartitionID int32
 
 // ReplicaIndex is a position in a partition's assignment; 0 is the preferred
 // leader.
 type ReplicaIndex int8
 
-// NoReplica means that there is none, as in a partition without a leader.
+// NoReplica is the absence of a replica, such as the leader of a leaderless partition.
 const NoReplica ReplicaIndex = -1
 
-// MaxReplicas is the largest replication factor that the model takes.
+// MaxReplicas is the largest replication factor that the model supports.
 const MaxReplicas = 32
 
 // A ReplicaSet is a set of replicas of one partition: bit i is the i-th broker
@@ -57,7 +56,7 @@ type ReplicaSet uint32
 // Has reports whether i is in the set.
 func (s ReplicaSet) Has(i ReplicaIndex) bool { return i >= 0 && s&(1<<uint(i)) != 0 }
 
-// With returns the set and i.
+// With returns the set with i added.
 func (s ReplicaSet) With(i ReplicaIndex) ReplicaSet { return s | 1<<uint(i) }
 
 // Without returns the set without i.
@@ -66,7 +65,7 @@ func (s ReplicaSet) Without(i ReplicaIndex) ReplicaSet { return s &^ (1 << uint(
 // Len is the number of replicas in the set.
 func (s ReplicaSet) Len() int { return bits.OnesCount32(uint32(s)) }
 
-// First is the first of the set in assignment order, or NoReplica.
+// First returns the first replica of the set in assignment order, or NoReplica if the set is empty.
 func (s ReplicaSet) First() ReplicaIndex {
 	if s == 0 {
 		return NoReplica
@@ -77,34 +76,35 @@ func (s ReplicaSet) First() ReplicaIndex {
 // AllReplicas is the set of the first n replicas.
 func AllReplicas(n int) ReplicaSet { return ReplicaSet(1)<<uint(n) - 1 }
 
-// PartitionState is what the metadata log says of a partition
+// PartitionState is the state of a partition in the metadata log
 // (metadata/.../PartitionRegistration.java).
 type PartitionState struct {
-	Leader          ReplicaIndex // NoReplica: leaderless
+	Leader          ReplicaIndex // NoReplica if the partition has no leader
 	LastKnownLeader ReplicaIndex // ELR feature; NoReplica while there is a leader
 	Recovering      bool         // set by an unclean election until the new leader's first AlterPartition
 	ISR             ReplicaSet
 	ELR             ReplicaSet // eligible leader replicas (KIP-966)
 	LeaderEpoch     LeaderEpoch
 	PartitionEpoch  PartitionEpoch
-	// Absent are places of the assignment whose brokers have no replica now: before a reassignment adds it, or since one
-	// has removed it. Adding and Removing are those of the reassignment under way.
+	// Absent holds the positions in the assignment whose brokers currently host no replica, because
+	// a reassignment has not added it yet or has removed it. Adding and Removing hold the replicas
+	// that the current reassignment adds and removes.
 	Absent, Adding, Removing ReplicaSet
 }
 
-// Moves reports whether a reassignment is under way.
-func (s *PartitionState) Moves() bool { return s.Adding|s.Removing != 0 }
+// IsReassigning reports whether a reassignment is in progress.
+func (s *PartitionState) IsReassigning() bool { return s.Adding|s.Removing != 0 }
 
-// ElectionKind says how a leader was chosen.
+// ElectionKind describes how a leader was chosen.
 type ElectionKind uint8
 
-// Election kinds. Clean covers the election of an ISR or ELR member.
+// Election kinds. CleanElection covers the election of an ISR or ELR member.
 const (
 	NoElection ElectionKind = iota
 	CleanElection
 	PreferredElection
 	UncleanElection
-	LastKnownLeaderElection // unclean in effect: the last known leader without ISR and ELR
+	LastKnownLeaderElection // the ISR and ELR were empty, so effectively an unclean election
 )
 
 // ChangeKind is a kind of metadata record.
@@ -120,14 +120,14 @@ const (
 	MinISRChanged // ConfigRecord: min.insync.replicas of a topic
 )
 
-// A Change is one metadata record, in the order in which the active controller
-// wrote them. Records of one input form one atomic batch.
+// A Change is one metadata record. Changes are ordered as the active controller wrote them, and the
+// records produced by one input form an atomic batch.
 type Change struct {
 	Kind      ChangeKind
-	Election  ElectionKind // PartitionChanged: how, if the leader changed
-	Broker    BrokerID     // broker records
-	Epoch     BrokerEpoch  // broker records
-	Partition PartitionID  // PartitionChanged; MinISRChanged: the topic's first one
-	MinISR    int          // MinISRChanged
+	Election  ElectionKind // for PartitionChanged: how the new leader was chosen, if any
+	Broker    BrokerID     // set in broker records
+	Epoch     BrokerEpoch  // set in broker records
+	Partition PartitionID  // for PartitionChanged; for MinISRChanged, the topic's first partition
+	MinISR    int          // for MinISRChanged: the new min.insync.replicas
 	State     PartitionState
 }

@@ -2,8 +2,8 @@ package markov
 
 import "slices"
 
-// Copysets are the different replica sets of a placement: partitions on the same brokers are lost
-// together. Each set is sorted, and they are in order.
+// Copysets returns the distinct replica sets of a placement. Partitions on the same brokers are
+// lost together. Each set is sorted, and so is the result.
 func Copysets[B ~int | ~int32](placement [][]B) [][]B {
 	sets := make([][]B, len(placement))
 	for i := range placement {

@@ -9,169 +9,173 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// simulateLossRate simulates cycles, each from when all copies are there until no outage is
-// left or the set is lost. By renewal, losses a year are P(a cycle ends in a loss) / the mean
-// length of a cycle, the quiet time before it included.
+// simulateLossRate estimates the losses per year by simulating cycles. A cycle starts with all
+// replicas up and ends when no outage is left or the set is lost. By renewal theory, the loss rate
+// is P(a cycle ends in a loss) divided by the mean cycle length, including the time before its
+// first outage.
 //
-// As losses are rare, the next outage is made to come before a repair in half of the cases
-// (forcing), and which one it is is drawn evenly (balanced failure biasing). A run then counts
-// by how likely it truly is beside how likely it was made: its weight.
+// Because losses are rare, the next outage is made to precede the next repair in at least half of
+// the cases (forcing), and it is chosen uniformly (balanced failure biasing). Each run is then
+// weighted by its likelihood ratio.
 //
-// Source: Nicola, Nakayama, Heidelberger, Goyal, Fast simulation of highly dependable systems
-// with general failure and repair processes, IEEE Transactions on Computers 42 (1993).
+// Source: Nicola, Nakayama, Heidelberger, Goyal, Fast simulation of highly dependable systems with
+// general failure and repair processes, IEEE Transactions on Computers 42 (1993).
 //
-// While the estimate is in doubt it goes on to four times as many runs, up to most. It tells of
-// each loss, if somebody wants to hear.
-func (s Set) simulateLossRate(runs, most int, seed uint64, tell func(weight float64, begun []Begun)) Estimate {
+// While the estimate has a warning, the number of runs is quadrupled until it reaches maxRuns. If
+// onLoss is not nil, it is called for each loss.
+func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func(weight float64, steps []PathStep)) Estimate {
 	c := newCycle(s, seed)
 	if c == nil {
-		return exactly(0)
+		return exactEstimate(0)
 	}
 	if runs < 1 {
 		panic(fmt.Sprintf("chain: an estimate from %d runs", runs))
 	}
-	quiet := c.waiting()
+	initialRate := c.nextOutageRate()
 	var weights, lengths []float64
 	for ; ; runs *= 4 {
 		weights, lengths = slices.Grow(weights, runs-len(weights)), slices.Grow(lengths, runs-len(lengths))
 		for len(weights) < runs {
-			lost := c.run(quiet)
-			logarithm, weight := math.Inf(-1), math.Exp(c.weight)
+			lost := c.run(initialRate)
+			logWeight, weight := math.Inf(-1), math.Exp(c.logWeight)
 			if lost {
-				logarithm = c.weight
-				if tell != nil {
-					tell(weight, c.history)
+				logWeight = c.logWeight
+				if onLoss != nil {
+					onLoss(weight, c.history)
 				}
 			}
-			weights, lengths = append(weights, logarithm), append(lengths, 1/quiet+float64(weight*c.length))
+			weights, lengths = append(weights, logWeight), append(lengths, 1/initialRate+float64(weight*c.elapsedYears))
 		}
-		if e := weigh(weights, lengths); e.Doubt() == "" || runs >= most {
+		if e := estimateFromWeights(weights, lengths); e.Warning() == "" || runs >= maxRuns {
 			return e
 		}
 	}
 }
 
-// A cycle is one simulated run.
+// A cycle is the state of one simulated run, from the first outage until full recovery or the loss
+// of the set.
 type cycle struct {
-	set      Set
-	takes    []uint64 // by outage, which copies
-	possible uint64   // which outages have a rate: outage i is bit i
-	stream   *rng.Stream
+	set          ReplicaSet
+	replicaMasks []uint64 // per outage, a bit mask of the replicas that it takes down
+	possibleMask uint64   // bit i is set if outage i has a positive rate
+	stream       *rng.Stream
 
-	going  []repair // in the order in which the outages began
-	begun  uint64   // which outages are going on
-	weight float64  // logarithm
-	length float64  // years since the first outage
+	repairs      []repair // pending repairs, in the order in which their outages began
+	activeMask   uint64   // bit i is set while outage i is active
+	logWeight    float64  // logarithm of the likelihood ratio
+	elapsedYears float64  // time since the first outage
 
-	history []Begun // outages that are going on, in the order in which they began
+	history []PathStep // active outages, in the order in which they began
 }
 
-// A repair ends an outage after some years of work.
+// A repair is the work that remains until an outage ends.
 type repair struct {
-	outage int
-	left   float64
+	outage         int
+	remainingYears float64
 }
 
-// forced is the least probability with which an outage comes before the next repair is done.
-const forced = 0.5
+// minOutageProbability is the lowest simulated probability that another outage starts before the
+// next repair completes.
+const minOutageProbability = 0.5
 
-// run simulates one cycle, whose first outage comes at the rate quiet, and reports whether it ends in a loss.
-func (c *cycle) run(quiet float64) (lost bool) {
-	c.going, c.history, c.begun, c.weight, c.length = c.going[:0], c.history[:0], 0, 0, 0
-	c.begin(quiet)
-	for len(c.going) > 0 {
-		if c.lost() {
+// run simulates one cycle and reports whether it ends in a loss. The first outage occurs at
+// initialRate.
+func (c *cycle) run(initialRate float64) (lost bool) {
+	c.repairs, c.history, c.activeMask, c.logWeight, c.elapsedYears = c.repairs[:0], c.history[:0], 0, 0, 0
+	c.startOutage(initialRate)
+	for len(c.repairs) > 0 {
+		if c.allReplicasDown() {
 			return true
 		}
-		next := c.next()
-		left := c.going[next].left
-		// Outages come at a constant rate, so that the first of them is before the repair
-		// with probability p, whatever the law of repairs.
-		rate := c.waiting()
-		p := -math.Expm1(-rate * left)
+		next := c.nextRepair()
+		remaining := c.repairs[next].remainingYears
+		// Outages occur at a constant rate, so the next one precedes the repair with probability p,
+		// regardless of the distribution of repair times.
+		rate := c.nextOutageRate()
+		p := -math.Expm1(-rate * remaining)
 		q := p
 		if p > 0 {
-			q = max(p, forced)
+			q = max(p, minOutageProbability)
 		}
 		if c.stream.Float64() < q {
-			c.weight += math.Log(p / q)
-			c.pass(-math.Log1p(-p*c.stream.OpenFloat64()) / rate)
-			c.begin(rate)
+			c.logWeight += math.Log(p / q)
+			c.advance(-math.Log1p(-p*c.stream.OpenFloat64()) / rate)
+			c.startOutage(rate)
 			continue
 		}
 		if q > p {
-			c.weight += -rate*left - math.Log1p(-q)
+			c.logWeight += -rate*remaining - math.Log1p(-q)
 		}
-		c.pass(left)
-		c.begun &^= 1 << c.going[next].outage
-		c.going = slices.Delete(c.going, next, next+1)
+		c.advance(remaining)
+		c.activeMask &^= 1 << c.repairs[next].outage
+		c.repairs = slices.Delete(c.repairs, next, next+1)
 	}
 	return false
 }
 
-// lost reports whether the outages that are going on hold all copies.
-func (c *cycle) lost() bool {
-	held := uint64(0)
-	for _, r := range c.going {
-		held |= c.takes[r.outage]
+// allReplicasDown reports whether the active outages cover all replicas.
+func (c *cycle) allReplicasDown() bool {
+	down := uint64(0)
+	for _, r := range c.repairs {
+		down |= c.replicaMasks[r.outage]
 	}
-	return held == c.set.all()
+	return down == c.set.allReplicasMask()
 }
 
-// waiting is the rate of all outages that may begin now.
-func (c *cycle) waiting() (rate float64) {
-	for may := c.possible &^ c.begun; may != 0; may &= may - 1 {
-		rate += c.set.Outages[bits.TrailingZeros64(may)].Rate
+// nextOutageRate returns the total rate of the outages that are not active.
+func (c *cycle) nextOutageRate() (rate float64) {
+	for candidates := c.possibleMask &^ c.activeMask; candidates != 0; candidates &= candidates - 1 {
+		rate += c.set.Outages[bits.TrailingZeros64(candidates)].Rate
 	}
 	return rate
 }
 
-// begin draws which outage begins now, each as often, and how long its repair takes. All that
-// may begin come at a rate.
-func (c *cycle) begin(rate float64) {
-	may := c.possible &^ c.begun
-	n := bits.OnesCount64(may)
+// startOutage starts a uniformly chosen inactive outage and draws its repair time. The rate
+// argument is the total rate of all inactive outages.
+func (c *cycle) startOutage(rate float64) {
+	candidates := c.possibleMask &^ c.activeMask
+	n := bits.OnesCount64(candidates)
 	for range c.stream.IntN(n) {
-		may &= may - 1
+		candidates &= candidates - 1
 	}
-	i := bits.TrailingZeros64(may)
+	i := bits.TrailingZeros64(candidates)
 	o := &c.set.Outages[i]
-	c.weight += math.Log(o.Rate / rate * float64(n))
-	c.begun |= 1 << i
-	lasts := o.lasts(c.stream)
-	c.going = append(c.going, repair{i, lasts})
-	c.note(i, lasts)
+	c.logWeight += math.Log(o.Rate / rate * float64(n))
+	c.activeMask |= 1 << i
+	repairYears := o.drawRepairYears(c.stream)
+	c.repairs = append(c.repairs, repair{i, repairYears})
+	c.recordOutage(i, repairYears)
 }
 
-// lasts draws how many years an outage takes to repair.
-func (o *Outage) lasts(stream *rng.Stream) float64 {
-	if o.Draw == nil {
-		return stream.Exp() * float64(o.Mean) / float64(Year)
+// drawRepairYears draws the repair time of the outage, in years.
+func (o *Outage) drawRepairYears(stream *rng.Stream) float64 {
+	if o.DrawDuration == nil {
+		return stream.Exp() * float64(o.MeanDuration) / float64(Year)
 	}
-	d := o.Draw(stream)
+	d := o.DrawDuration(stream)
 	if d < 0 {
 		panic(fmt.Sprintf("chain: an outage that lasts %v", d))
 	}
 	return float64(d) / float64(Year)
 }
 
-// next is the repair that is done first if no other outage begins.
-func (c *cycle) next() int {
+// nextRepair returns the index of the repair that completes first if no other outage starts.
+func (c *cycle) nextRepair() int {
 	first := 0
-	for i := range c.going {
-		if !c.set.Serial && c.going[i].left < c.going[first].left {
+	for i := range c.repairs {
+		if !c.set.SerialRepair && c.repairs[i].remainingYears < c.repairs[first].remainingYears {
 			first = i
 		}
 	}
 	return first
 }
 
-// pass lets time go by, at most until the next repair is done.
-func (c *cycle) pass(years float64) {
-	c.length += years
-	for i := range c.going {
-		if i == 0 || !c.set.Serial {
-			c.going[i].left = max(c.going[i].left-years, 0)
+// advance moves time forward by years, which must not go past the completion of the next repair.
+func (c *cycle) advance(years float64) {
+	c.elapsedYears += years
+	for i := range c.repairs {
+		if i == 0 || !c.set.SerialRepair {
+			c.repairs[i].remainingYears = max(c.repairs[i].remainingYears-years, 0)
 		}
 	}
 }

@@ -9,73 +9,76 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// hourly is an outage a thousand hours that takes one.
-func hourly() Outage { return Outage{Rate: 8.76, Mean: time.Hour} }
+// oneHourOutage returns an outage that occurs every 1,000 hours and lasts one hour on average.
+func oneHourOutage() Outage { return Outage{Rate: 8.76, MeanDuration: time.Hour} }
 
-// A known is a set whose rate of loss is known without simulation.
-type known struct {
+// A referenceSet is a replica set whose loss rate is known without simulation.
+type referenceSet struct {
 	name string
-	set  Set
+	set  ReplicaSet
 	rate float64
 }
 
-func knownSets() []known {
-	exact := func(name string, s Set) known {
+func referenceSets() []referenceSet {
+	exact := func(name string, s ReplicaSet) referenceSet {
 		rate, found := s.exactLossRate()
 		if !found {
 			panic(name + " is no small chain")
 		}
-		return known{name, s, rate}
+		return referenceSet{name, s, rate}
 	}
-	rack := Outage{Takes: []int{0, 1}, Rate: 0.1, Mean: 30 * time.Minute}
-	zone := Outage{Takes: []int{0, 1, 2}, Rate: 1e-6, Mean: time.Hour}
-	fixed := hourly()
-	fixed.Draw = func(*rng.Stream) time.Duration { return 10 * time.Hour }
+	rack := Outage{Replicas: []int{0, 1}, Rate: 0.1, MeanDuration: 30 * time.Minute}
+	zone := Outage{Replicas: []int{0, 1, 2}, Rate: 1e-6, MeanDuration: time.Hour}
+	fixed := oneHourOutage()
+	fixed.DrawDuration = func(*rng.Stream) time.Duration { return 10 * time.Hour }
 	wide := Outage{Rate: 1e-3}
-	wide.Draw = func(s *rng.Stream) time.Duration { return s.LognormalDuration(time.Hour, 5*time.Hour) }
+	wide.DrawDuration = func(s *rng.Stream) time.Duration { return s.LognormalDuration(time.Hour, 5*time.Hour) }
 	sigma := math.Log(5) / rng.Z99
-	rare, often := Outage{Rate: 0.876, Mean: time.Hour}, Outage{Rate: 2920, Mean: time.Hour}
-	return []known{
-		// The mean times in hours are those of TestReplicasAway.
-		{"two copies, 10,000 h", Set{Copies: 2, Outages: each(2, rare)}, 8760 / 5.0015e7},
-		{"three copies, 1,000 h, serial", Set{Copies: 3, Outages: each(3, hourly()), Serial: true}, 8760 / 1.673351667e8},
-		{"three copies, 1,000 h, parallel", Set{Copies: 3, Outages: each(3, hourly())}, 8760 / 3.345018333e8},
-		{"three copies, 10,000 h, serial", Set{Copies: 3, Outages: each(3, rare), Serial: true}, 8760 / 1.667333517e11},
-		{"three copies, 10,000 h, parallel", Set{Copies: 3, Outages: each(3, rare)}, 8760 / 3.334500183e11},
-		exact("three copies, 3 h, serial", Set{Copies: 3, Outages: each(3, often), Serial: true}),
-		exact("three copies, 3 h, parallel", Set{Copies: 3, Outages: each(3, often)}),
-		exact("two copies in one rack", Set{Copies: 3, Outages: append(each(3, hourly()), rack)}),
-		exact("a rack, and what takes all", Set{Copies: 3, Outages: append(each(3, hourly()), rack, zone)}),
-		// The other copy fails within the ten hours with p = 1 − exp(−λd). So the mean time to a
-		// loss is (1/2λ + p/λ) / p: a quiet time, then the lesser of d and a time to failure.
-		{"two copies, repairs of ten hours", Set{Copies: 2, Outages: each(2, fixed)}, 8.76 / (0.5/-math.Expm1(-0.01) + 1)},
-		// When failures are this rare only the mean of the law counts: 2λ × λ × mean.
-		{"two copies, lognormal repairs", Set{Copies: 2, Outages: each(2, wide)}, 2e-6 * math.Exp(sigma*sigma/2) / 8760},
+	rare, frequent := Outage{Rate: 0.876, MeanDuration: time.Hour}, Outage{Rate: 2920, MeanDuration: time.Hour}
+	return []referenceSet{
+		// The mean times, in hours, are those of TestMeanTimeToLossMatchesPublishedValues.
+		{"two copies, 10,000 h", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, rare)}, 8760 / 5.0015e7},
+		{"three copies, 1,000 h, serial", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage()), SerialRepair: true}, 8760 / 1.673351667e8},
+		{"three copies, 1,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage())}, 8760 / 3.345018333e8},
+		{"three copies, 10,000 h, serial", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, rare), SerialRepair: true}, 8760 / 1.667333517e11},
+		{"three copies, 10,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, rare)}, 8760 / 3.334500183e11},
+		exact("three copies, 3 h, serial", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, frequent), SerialRepair: true}),
+		exact("three copies, 3 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, frequent)}),
+		exact("two copies in one rack", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack)}),
+		exact("a rack, and what takes all", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack, zone)}),
+		// The other replica fails within the ten hours with p = 1 − exp(−λd). The mean time to a
+		// loss is therefore (1/2λ + p/λ) / p: the time to the first failure, then the lesser of d
+		// and the time to the next failure.
+		{"two copies, repairs of ten hours", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, fixed)}, 8.76 / (0.5/-math.Expm1(-0.01) + 1)},
+		// When failures are this rare, only the mean repair time matters: the rate is 2λ × λ ×
+		// mean.
+		{"two copies, lognormal repairs", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, wide)}, 2e-6 * math.Exp(sigma*sigma/2) / 8760},
 	}
 }
 
-// TestSimulatedLosses: twice the width of the interval is some four standard errors.
-func TestSimulatedLosses(t *testing.T) {
-	for _, k := range knownSets() {
+// TestSimulatedLossRateMatchesReference allows an error of twice the interval's half-width, which
+// is about four standard errors.
+func TestSimulatedLossRateMatchesReference(t *testing.T) {
+	for _, k := range referenceSets() {
 		e := k.set.simulateLossRate(20_000, 0, 1, nil)
 		if width := math.Log(e.Interval.High / e.Value); math.Abs(math.Log(e.Value/k.rate)) > 2*width || width > 0.2 {
 			t.Errorf("%s: %.4g a year, want %.4g; %+v", k.name, e.Value, k.rate, e)
 		}
-		if e.Doubt() != "" {
-			t.Errorf("%s: %s", k.name, e.Doubt())
+		if e.Warning() != "" {
+			t.Errorf("%s: %s", k.name, e.Warning())
 		}
 	}
 }
 
-// TestIntervalsCover: of 200 intervals at 95 % as many hold the truth as may be: 90 to 99 %. An
-// honest interval fails that once in 300 times.
-func TestIntervalsCover(t *testing.T) {
+// TestIntervalCoverage checks that 90 to 99 % of 200 intervals at the 95 % level contain the true
+// rate. A correct interval fails this check once in 300 times.
+func TestIntervalCoverage(t *testing.T) {
 	if testing.Short() {
-		t.Skip("TestSimulatedLosses is the quick one")
+		t.Skip("TestSimulatedLossRateMatchesReference is the quick one")
 	}
 	const repeats = 200
-	runs := effort.Choose(0, 2000, 50_000)
-	for _, k := range knownSets() {
+	runs := effort.ByTestMode(0, 2000, 50_000)
+	for _, k := range referenceSets() {
 		covered, mean := 0, 0.0
 		for seed := range uint64(repeats) {
 			e := k.set.simulateLossRate(runs, 0, seed, nil)
@@ -91,66 +94,69 @@ func TestIntervalsCover(t *testing.T) {
 	}
 }
 
-func TestLossRateIsExactWhereItCanBe(t *testing.T) {
-	few := Set{Copies: 3, Outages: each(3, hourly())}
-	lossRate := func(s Set, runs int) Estimate {
-		_, e := Paths(s, runs, 0, 1)
+func TestLossRateIsExactForSmallChains(t *testing.T) {
+	small := ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage())}
+	lossRate := func(s ReplicaSet, runs int) Estimate {
+		_, e := SimulateLossPaths(s, runs, 0, 1)
 		return e
 	}
-	same(t, "three alike", lossRate(few, 1).Value, 8760/3.345018333e8, 5e-10)
-	if e := lossRate(few, 1); e.Runs != 0 || e.Interval.Low != e.Value || e.Interval.High != e.Value || e.Doubt() != "" {
+	checkClose(t, "three alike", lossRate(small, 1).Value, 8760/3.345018333e8, 5e-10)
+	if e := lossRate(small, 1); e.Runs != 0 || e.Interval.Low != e.Value || e.Interval.High != e.Value || e.Warning() != "" {
 		t.Errorf("a small chain is not exact: %+v", e)
 	}
-	spared := few
-	spared.Outages = spared.Outages[:2]
-	fixed := hourly()
-	fixed.Draw = func(*rng.Stream) time.Duration { return time.Hour }
-	sparedToo := Set{Copies: 3, Outages: each(2, fixed)}
-	for _, s := range []Set{spared, sparedToo} {
-		if e := lossRate(s, 1); e != exactly(0) {
+	neverLost := small
+	neverLost.Outages = neverLost.Outages[:2]
+	fixed := oneHourOutage()
+	fixed.DrawDuration = func(*rng.Stream) time.Duration { return time.Hour }
+	neverLostFixed := ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(2, fixed)}
+	for _, s := range []ReplicaSet{neverLost, neverLostFixed} {
+		if e := lossRate(s, 1); e != exactEstimate(0) {
 			t.Errorf("a set with a copy that nothing takes is lost: %+v", e)
 		}
 	}
-	many := Set{Copies: 10, Outages: each(10, hourly())}
-	if e := lossRate(many, 10); e.Runs != 10 || e.Doubt() == "" {
+	large := ReplicaSet{ReplicaCount: 10, Outages: perReplicaOutages(10, oneHourOutage())}
+	if e := lossRate(large, 10); e.Runs != 10 || e.Warning() == "" {
 		t.Errorf("ten runs of a large chain are to be doubted: %+v", e)
 	}
 }
 
-// TestPathsTellWhichWentWhen: one copy fails often and is back soon, the other seldom and for long,
-// so that mostly the first one goes last; the rates of all paths are the exact loss rate.
-func TestPathsTellWhichWentWhen(t *testing.T) {
+// TestLossPathsRecordOutageOrder uses one replica with frequent short outages and one with rare
+// long outages, so the first usually fails last. The rates of all paths must sum to the exact loss
+// rate.
+func TestLossPathsRecordOutageOrder(t *testing.T) {
 	t.Parallel()
-	s := Set{Copies: 2, Outages: []Outage{{Takes: []int{0}, Rate: 10, Mean: time.Minute}, {Takes: []int{1}, Rate: 1, Mean: 100 * time.Hour}}}
-	paths, rate := Paths(s, 20_000, 0, 1)
+	s := ReplicaSet{ReplicaCount: 2, Outages: []Outage{{Replicas: []int{0}, Rate: 10, MeanDuration: time.Minute}, {Replicas: []int{1}, Rate: 1, MeanDuration: 100 * time.Hour}}}
+	paths, rate := SimulateLossPaths(s, 20_000, 0, 1)
 	all, last := 0.0, 0.0
 	for _, p := range paths {
 		all += p.Rate
-		if len(p.Begun) != 2 || p.Begun[0].After != 0 || p.Begun[1].After >= p.Begun[0].Lasts {
+		if len(p.Steps) != 2 || p.Steps[0].Start != 0 || p.Steps[1].Start >= p.Steps[0].Duration {
 			t.Fatalf("%+v", p)
 		}
-		if p.Begun[1].Outage == 0 {
+		if p.Steps[1].Outage == 0 {
 			last += p.Rate
 		}
 	}
 	if math.Abs(all/rate.Value-1) > 1e-9 || rate.Runs != 0 {
 		t.Errorf("paths have %g a year in all, want %g", all, rate.Value)
 	}
-	// The one that is away for 6,000 times as long meets as many more of the other's failures.
+	// The replica that is down 6,000 times as long is that much more likely to see the other one
+	// fail.
 	if last/all < 0.99 {
 		t.Errorf("the first copy goes last in %.3f of all losses", last/all)
 	}
 }
 
-// TestADoubtfulEstimateGoesOn: it is then that of as many runs at once.
-func TestADoubtfulEstimateGoesOn(t *testing.T) {
+// TestUnreliableEstimateGetsMoreRuns checks that an estimate which was extended equals one that
+// started with the final number of runs.
+func TestUnreliableEstimateGetsMoreRuns(t *testing.T) {
 	t.Parallel()
-	s := Set{Copies: 2, Outages: each(2, Outage{Rate: 1, Mean: time.Hour})}
+	s := ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, Outage{Rate: 1, MeanDuration: time.Hour})}
 	enough := s.simulateLossRate(10, 1_000_000, 1, nil)
-	if enough.Doubt() != "" || enough != s.simulateLossRate(enough.Runs, 0, 1, nil) {
+	if enough.Warning() != "" || enough != s.simulateLossRate(enough.Runs, 0, 1, nil) {
 		t.Errorf("from ten runs on: %+v", enough)
 	}
-	if before := s.simulateLossRate(10, enough.Runs/4, 1, nil); before.Runs != enough.Runs/4 || before.Doubt() == "" {
+	if before := s.simulateLossRate(10, enough.Runs/4, 1, nil); before.Runs != enough.Runs/4 || before.Warning() == "" {
 		t.Errorf("it went on to %d runs after %+v", enough.Runs, before)
 	}
 }

@@ -7,73 +7,74 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// An Estimate is a rate or a probability, and how far to trust it.
+// An Estimate is a rate or a probability, with measures of its reliability.
 type Estimate struct {
 	Value    float64
-	Interval stats.Interval // 95 %; without width where the value is exact
-	Runs     int            // simulated; 0 where the value is exact
-	Hits     int            // runs that met what is counted
-	// Effective is how many hits of equal weight would tell as much: (Σw)²/Σw².
-	// Source: Kong, A note on importance sampling using standardized weights,
-	// University of Chicago, technical report 348 (1992).
-	Effective float64
-	Largest   float64 // the largest weight's share of the value
+	Interval stats.Interval // 95 % confidence interval; zero width if Value is exact
+	Runs     int            // number of simulated runs; 0 if Value is exact
+	Hits     int            // runs in which the counted event occurred
+	// EffectiveHits is the effective sample size (Σw)²/Σw² of the weighted hits. Source: Kong, A
+	// note on importance sampling using standardized weights, University of Chicago, technical
+	// report 348 (1992).
+	EffectiveHits float64
+	LargestShare  float64 // share of Value due to the largest weight
 }
 
-// fewHits is how many effective hits make a trustworthy interval: with some 100 of them 93 to
-// 96 % of the intervals of TestIntervalsCover hold the truth, with 10 some 90 %, with 4 some 83 %.
-const fewHits = 100
+// minEffectiveHits is the effective sample size needed for a reliable interval. In
+// TestIntervalCoverage, 93 to 96 % of the intervals contain the true value with about 100 effective
+// hits, about 90 % with 10, and about 83 % with 4.
+const minEffectiveHits = 100
 
-func exactly(value float64) Estimate {
+func exactEstimate(value float64) Estimate {
 	return Estimate{Value: value, Interval: stats.Interval{Low: value, High: value}}
 }
 
-// Doubt says in words why the interval may be too narrow, or nothing.
-func (e Estimate) Doubt() string {
+// Warning returns the reason why the interval may be too narrow, or "" if it is reliable.
+func (e Estimate) Warning() string {
 	switch {
 	case e.Runs == 0:
 		return ""
 	case e.Hits == 0:
 		return fmt.Sprintf("none of %d simulated runs met it: there is no upper bound", e.Runs)
-	case e.Effective < fewHits:
+	case e.EffectiveHits < minEffectiveHits:
 		return fmt.Sprintf("of %d simulated runs as few as %.0f carry the answer, one alone %.0f %% of it",
-			e.Runs, math.Ceil(e.Effective), 100*e.Largest)
+			e.Runs, math.Ceil(e.EffectiveHits), 100*e.LargestShare)
 	default:
 		return ""
 	}
 }
 
-// weigh estimates Σ weights / Σ lengths, with a pair for each run. Weights come as logarithms,
-// −Inf for a run that did not meet what is counted; none is cut off, as that would make
-// the answer too small.
+// estimateFromWeights estimates Σ weights / Σ lengths from one weight and one length per run.
+// Weights are given as logarithms, with −Inf for a run in which the event did not occur. No weight
+// is clipped, because that would bias the estimate downwards.
 //
-// The interval is as wide on both sides in the logarithm (delta method): the answer is
-// positive, and too low a one comes with too small a spread.
-func weigh(logs, lengths []float64) Estimate {
-	e := Estimate{Runs: len(logs), Interval: stats.Interval{Low: 0, High: math.Inf(1)}}
-	top := math.Inf(-1)
-	for _, l := range logs {
-		top = max(top, l)
+// The interval is symmetric on a log scale (delta method), because the value is positive and an
+// underestimate tends to come with an underestimated variance.
+func estimateFromWeights(logWeights, lengths []float64) Estimate {
+	e := Estimate{Runs: len(logWeights), Interval: stats.Interval{Low: 0, High: math.Inf(1)}}
+	maxLogWeight := math.Inf(-1)
+	for _, l := range logWeights {
+		maxLogWeight = max(maxLogWeight, l)
 	}
-	if math.IsInf(top, -1) {
+	if math.IsInf(maxLogWeight, -1) {
 		return e
 	}
-	weights := make([]float64, len(logs)) // in units of the largest
+	weights := make([]float64, len(logWeights)) // relative to the largest weight
 	total, squares, length := 0.0, 0.0, 0.0
-	for i, l := range logs {
+	for i, l := range logWeights {
 		length += lengths[i]
 		if math.IsInf(l, -1) {
 			continue
 		}
-		w := math.Exp(l - top)
+		w := math.Exp(l - maxLogWeight)
 		e.Hits++
 		weights[i] = w
 		total += w
 		squares += float64(w * w)
 	}
-	e.Effective = total * total / squares
-	e.Largest = 1 / total
-	e.Value = total / length * math.Exp(top)
+	e.EffectiveHits = total * total / squares
+	e.LargestShare = 1 / total
+	e.Value = total / length * math.Exp(maxLogWeight)
 	spread := stats.RatioInterval(weights, lengths, 0.95).High/(total/length) - 1
 	e.Interval = stats.Interval{Low: e.Value * math.Exp(-spread), High: e.Value * math.Exp(spread)}
 	return e

@@ -2,68 +2,70 @@ package markov
 
 import "slices"
 
-// mostStates is how many situations are solved exactly: a few tenths of a second of work. Three
-// copies that each fail in three ways, in three racks that do too, have 722.
-const mostStates = 1000
+// maxExactStates is the size of the largest chain that is solved exactly, which takes a few tenths
+// of a second. Three replicas in three racks, where each replica and each rack can fail in three
+// ways, have 722 states.
+const maxExactStates = 1000
 
-// A situation is which outages of a set are going on, as their numbers in the order in which
-// they began, or in rising order where that makes no difference. When the set is lost it
-// does not matter which.
-type situation struct {
-	going string
-	lost  bool
+// An outageState lists the indexes of a set's active outages. They are in starting order if repairs
+// are serial, and ascending otherwise. All states in which the set is lost are merged into one.
+type outageState struct {
+	active string
+	lost   bool
 }
 
-// exactLossRate solves the chain of situations, if it is one and small.
-func (s Set) exactLossRate() (rate float64, known bool) {
-	if slices.ContainsFunc(s.Outages, func(o Outage) bool { return o.Draw != nil }) {
+// exactLossRate solves the Markov chain of outage states. It reports false if a repair time is not
+// exponential or the chain is too large.
+func (s ReplicaSet) exactLossRate() (rate float64, ok bool) {
+	if slices.ContainsFunc(s.Outages, func(o Outage) bool { return o.DrawDuration != nil }) {
 		return 0, false
 	}
-	takes := s.takes()
-	moves := func(now situation) []Move[situation] { return s.moves(now, takes) }
-	rates, situations, complete := Explore(situation{}, moves, mostStates)
+	replicaMasks := s.replicaMasks()
+	transitions := func(state outageState) []Transition[outageState] { return s.transitions(state, replicaMasks) }
+	rates, states, complete := BuildChain(outageState{}, transitions, maxExactStates)
 	if !complete {
 		return 0, false
 	}
-	end := slices.Index(situations, situation{lost: true})
-	if end < 0 {
-		return 0, true // nothing takes the last copy
+	lostIndex := slices.Index(states, outageState{lost: true})
+	if lostIndex < 0 {
+		return 0, true // no combination of outages takes down all replicas
 	}
-	return 1 / rates.MeanTime(0, end), true
+	return 1 / rates.MeanFirstPassageTime(0, lostIndex), true
 }
 
-// moves is what may happen next to a set whose outages all have exponential laws.
-func (s Set) moves(now situation, takes []uint64) []Move[situation] {
-	if now.lost {
+// transitions returns the transitions out of a state, for a set whose repair times are all
+// exponential.
+func (s ReplicaSet) transitions(state outageState, replicaMasks []uint64) []Transition[outageState] {
+	if state.lost {
 		return nil
 	}
-	going := []byte(now.going)
-	var moves []Move[situation]
+	active := []byte(state.active)
+	var transitions []Transition[outageState]
 	for i, o := range s.Outages {
-		at := slices.Index(going, byte(i))
+		at := slices.Index(active, byte(i))
 		switch {
 		case at < 0 && o.Rate > 0:
-			moves = append(moves, Move[situation]{s.with(going, byte(i), takes), o.Rate})
-		case at == 0 || at > 0 && !s.Serial:
-			next := situation{going: string(slices.Delete(slices.Clone(going), at, at+1))}
-			moves = append(moves, Move[situation]{next, float64(Year) / float64(o.Mean)})
+			transitions = append(transitions, Transition[outageState]{s.stateAfterOutage(active, byte(i), replicaMasks), o.Rate})
+		case at == 0 || at > 0 && !s.SerialRepair:
+			next := outageState{active: string(slices.Delete(slices.Clone(active), at, at+1))}
+			transitions = append(transitions, Transition[outageState]{next, float64(Year) / float64(o.MeanDuration)})
 		}
 	}
-	return moves
+	return transitions
 }
 
-// with is the situation after one more outage has begun.
-func (s Set) with(going []byte, outage byte, takes []uint64) situation {
-	next := append(slices.Clone(going), outage)
-	if !s.Serial {
+// stateAfterOutage returns the state that results when one more outage starts.
+func (s ReplicaSet) stateAfterOutage(active []byte, outage byte, replicaMasks []uint64) outageState {
+	next := append(slices.Clone(active), outage)
+	if !s.SerialRepair {
 		slices.Sort(next)
 	}
-	held := uint64(0)
+	down := uint64(0)
 	for _, o := range next {
-		held |= takes[o]
+		down |= replicaMasks[o]
 	}
-	if held == s.all() {
-		return situation{lost: true}
+	if down == s.allReplicasMask() {
+		return outageState{lost: true}
 	}
-	return situation{going: string(next)}
+	return outageState{active: string(next)}
 }

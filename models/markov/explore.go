@@ -1,41 +1,41 @@
 package markov
 
-// A Move is one way in which something changes, at a rate.
-type Move[S any] struct {
+// A Transition is a change to another state that occurs at a given rate.
+type Transition[S any] struct {
 	To   S
 	Rate float64
 }
 
-// Explore turns moves into a chain: all states that can be reached from start, in the
-// order in which they are found; start is state 0. Without moves a state is final. It
-// gives up, and says so, where there are more than most states.
-func Explore[S comparable](start S, moves func(S) []Move[S], most int) (rates Rates, states []S, complete bool) {
+// BuildChain builds a Markov chain from a transition function. It numbers the states that are
+// reachable from start in order of discovery, so start is state 0. A state without transitions is
+// absorbing. If there are more than maxStates states, it stops and returns complete == false.
+func BuildChain[S comparable](start S, transitions func(S) []Transition[S], maxStates int) (rates RateMatrix, states []S, complete bool) {
 	states = []S{start}
-	number := map[S]int{start: 0}
-	type arrow struct {
+	index := map[S]int{start: 0}
+	type edge struct {
 		from, to int
 		rate     float64
 	}
-	var arrows []arrow
+	var edges []edge
 	for from := 0; from < len(states); from++ {
-		for _, move := range moves(states[from]) {
-			to, known := number[move.To]
-			if !known {
-				if len(states) == most {
+		for _, transition := range transitions(states[from]) {
+			to, ok := index[transition.To]
+			if !ok {
+				if len(states) == maxStates {
 					return nil, nil, false
 				}
 				to = len(states)
-				number[move.To] = to
-				states = append(states, move.To)
+				index[transition.To] = to
+				states = append(states, transition.To)
 			}
-			arrows = append(arrows, arrow{from, to, move.Rate})
+			edges = append(edges, edge{from, to, transition.Rate})
 		}
 	}
-	rates = make(Rates, len(states))
+	rates = make(RateMatrix, len(states))
 	for i := range rates {
 		rates[i] = make([]float64, len(states))
 	}
-	for _, a := range arrows {
+	for _, a := range edges {
 		rates[a.from][a.to] += a.rate
 	}
 	return rates, states, true

@@ -7,66 +7,66 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Path is one way in which a set was lost: the outages that were going on then, in the order in
-// which they began.
-type Path struct {
-	Rate  float64 // how often a year the set is lost in this way: those of all paths add up to the loss rate
-	Begun []Begun
+// A LossPath is one way in which a replica set was lost: the outages that were active at the time,
+// in the order in which they began.
+type LossPath struct {
+	Rate  float64 // losses per year along this path; the rates of all paths sum to the loss rate
+	Steps []PathStep
 }
 
-// A Begun is an outage of a path.
-type Begun struct {
-	Outage int
-	After  time.Duration // since the first one began
-	Lasts  time.Duration
+// A PathStep is one outage of a LossPath.
+type PathStep struct {
+	Outage   int
+	Start    time.Duration // time since the first outage of the cycle began
+	Duration time.Duration
 }
 
-// Paths simulates so many runs, and up to most where few of them carry the answer. It returns those
-// that ended in a loss, and how many times a year the set is lost: 1 / the mean time to a loss from
-// when all copies are there. Where all laws are exponential and there are few outages that is exact,
-// and the paths share it.
-func Paths(s Set, runs, most int, seed uint64) ([]Path, Estimate) {
-	s.check()
-	rate, known := s.exactLossRate()
-	if known {
-		most = runs
+// SimulateLossPaths simulates the given number of runs, or up to maxRuns if a few runs dominate the
+// estimate. It returns the runs that ended in a loss, and the losses per year, which is 1 / the
+// mean time to a loss starting with all replicas up. If there are few outages and all repair times
+// are exponential, the rate is exact and is divided among the paths.
+func SimulateLossPaths(s ReplicaSet, runs, maxRuns int, seed uint64) ([]LossPath, Estimate) {
+	s.mustBeValid()
+	rate, isExact := s.exactLossRate()
+	if isExact {
+		maxRuns = runs
 	}
-	var paths []Path
-	all := 0.0
-	estimate := s.simulateLossRate(runs, most, seed, func(weight float64, begun []Begun) {
-		all += weight
-		paths = append(paths, Path{Rate: weight, Begun: slices.Clone(begun)})
+	var paths []LossPath
+	totalWeight := 0.0
+	estimate := s.simulateLossRate(runs, maxRuns, seed, func(weight float64, steps []PathStep) {
+		totalWeight += weight
+		paths = append(paths, LossPath{Rate: weight, Steps: slices.Clone(steps)})
 	})
-	if known {
-		estimate = exactly(rate)
+	if isExact {
+		estimate = exactEstimate(rate)
 	}
 	for i := range paths {
-		paths[i].Rate *= estimate.Value / all
+		paths[i].Rate *= estimate.Value / totalWeight
 	}
 	return paths, estimate
 }
 
-// newCycle is nil where nothing takes the last copy.
-func newCycle(s Set, seed uint64) *cycle {
+// newCycle returns a cycle for s, or nil if the outages of s cannot take down all replicas.
+func newCycle(s ReplicaSet, seed uint64) *cycle {
 	stream := rng.New(seed, "replica set", "outages")
-	c := &cycle{set: s, takes: s.takes(), stream: &stream}
-	reach := uint64(0)
+	c := &cycle{set: s, replicaMasks: s.replicaMasks(), stream: &stream}
+	covered := uint64(0)
 	for i, o := range s.Outages {
 		if o.Rate > 0 {
-			reach |= c.takes[i]
-			c.possible |= 1 << i
+			covered |= c.replicaMasks[i]
+			c.possibleMask |= 1 << i
 		}
 	}
-	if reach != s.all() {
+	if covered != s.allReplicasMask() {
 		return nil
 	}
 	return c
 }
 
-// note writes down that an outage has begun, and forgets those that are over.
-func (c *cycle) note(outage int, lasts float64) {
-	c.history = slices.DeleteFunc(c.history, func(b Begun) bool { return c.begun>>b.Outage&1 == 0 || b.Outage == outage })
-	c.history = append(c.history, Begun{Outage: outage, After: inTime(c.length), Lasts: inTime(lasts)})
+// recordOutage appends a new outage to the history and removes the outages that have ended.
+func (c *cycle) recordOutage(outage int, repairYears float64) {
+	c.history = slices.DeleteFunc(c.history, func(b PathStep) bool { return c.activeMask>>b.Outage&1 == 0 || b.Outage == outage })
+	c.history = append(c.history, PathStep{Outage: outage, Start: yearsToDuration(c.elapsedYears), Duration: yearsToDuration(repairYears)})
 }
 
-func inTime(years float64) time.Duration { return time.Duration(years * float64(Year)) }
+func yearsToDuration(years float64) time.Duration { return time.Duration(years * float64(Year)) }

@@ -1,9 +1,9 @@
-// Package markov says how often all copies of a replica set are away at once, and
-// other things that are too rare to wait for: exactly where a small Markov chain
-// says it, else by simulation that makes the rare thing frequent and weighs it.
+// Package markov computes how often all replicas of a replica set are down at once, and other
+// events that are too rare to simulate directly. It solves a small Markov chain exactly where
+// possible, and otherwise uses importance sampling.
 //
-// A Set is the copies of a partition and what takes them away; Paths is how, and how
-// often, that takes all of them. Rates are a year, of 8,760 hours.
+// A ReplicaSet describes the replicas of a partition and their outages. SimulateLossPaths returns
+// how, and how often, the outages take down all replicas. Rates are per year of 8,760 hours.
 package markov
 
 import (
@@ -11,16 +11,15 @@ import (
 	"math"
 )
 
-// Rates is a continuous-time Markov chain: Rates[i][j] is the rate at which state i
-// turns into state j, in whatever unit of time the caller thinks. What stands on the
-// diagonal does not count.
+// A RateMatrix is a continuous-time Markov chain. Element [i][j] is the transition rate from state
+// i to state j, in any unit of time. The diagonal is ignored.
 //
-// Nothing is ever subtracted from anything, so that 1e-16 comes out with as many right
-// digits as 0.1.
-type Rates [][]float64
+// Its computations use no subtraction, so a result of 1e-16 has as many correct digits as one of
+// 0.1.
+type RateMatrix [][]float64
 
-// check panics unless the rates are square, finite and not negative.
-func (r Rates) check() {
+// mustBeValid panics unless the matrix is square and its rates are finite and non-negative.
+func (r RateMatrix) mustBeValid() {
 	for i, row := range r {
 		if len(row) != len(r) {
 			panic(fmt.Sprintf("chain: state %d has rates to %d of %d states", i, len(row), len(r)))

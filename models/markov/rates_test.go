@@ -6,45 +6,46 @@ import (
 	"testing"
 )
 
-// same fails unless got is want but for a relative error.
-func same(t *testing.T, what string, got, want, tolerance float64) {
+// checkClose fails the test unless got is within a relative tolerance of want.
+func checkClose(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
 	if !(math.Abs(got-want) <= tolerance*math.Abs(want)) {
 		t.Errorf("%s = %.12g, want %.12g", what, got, want)
 	}
 }
 
-// replicas is the chain of how many copies of a set are away: each that is there
-// fails at one rate, and is repaired at another, one at a time or all at once. State
-// i has i copies away; the last one is the loss of all.
+// replicaChain returns the Markov chain in which state i has i replicas down; the last state is the
+// loss of all. Each live replica fails at the failure rate, and failed replicas are repaired at the
+// repair rate, either serially or in parallel.
 //
-// Source: the Markov model of Ford et al., Availability in globally distributed storage
-// systems, OSDI 2010.
-func replicas(copies int, failure, repair float64, serial bool) Rates {
-	rates := make(Rates, copies+1)
-	for away := range rates {
-		rates[away] = make([]float64, copies+1)
-		if away < copies {
-			rates[away][away+1] = float64(copies-away) * failure
+// Source: the Markov model of Ford et al., Availability in globally distributed storage systems,
+// OSDI 2010.
+func replicaChain(replicaCount int, failureRate, repair float64, serial bool) RateMatrix {
+	rates := make(RateMatrix, replicaCount+1)
+	for down := range rates {
+		rates[down] = make([]float64, replicaCount+1)
+		if down < replicaCount {
+			rates[down][down+1] = float64(replicaCount-down) * failureRate
 		}
-		if away > 0 {
-			atOnce := away
+		if down > 0 {
+			concurrentRepairs := down
 			if serial {
-				atOnce = 1
+				concurrentRepairs = 1
 			}
-			rates[away][away-1] = float64(atOnce) * repair
+			rates[down][down-1] = float64(concurrentRepairs) * repair
 		}
 	}
 	return rates
 }
 
-// The published digits are ten, five of the first mean time: half of the last one is allowed.
-func TestReplicasAway(t *testing.T) {
+// The published mean times have ten digits, except the first, which has five. The tolerance is half
+// a unit in the last digit.
+func TestMeanTimeToLossMatchesPublishedValues(t *testing.T) {
 	for _, c := range []struct {
-		copies          int
-		failure         float64 // an hour; repairs take one
+		replicaCount    int
+		failureRate     float64 // per hour; a repair takes one hour
 		serial          bool
-		mean, tolerance float64 // hours
+		mean, tolerance float64 // mean is in hours; tolerance is relative
 	}{
 		{2, 1e-4, true, 5.0015e7, 1e-9},
 		{3, 1e-3, true, 1.673351667e8, 5e-10},
@@ -52,43 +53,43 @@ func TestReplicasAway(t *testing.T) {
 		{3, 1e-4, true, 1.667333517e11, 5e-10},
 		{3, 1e-4, false, 3.334500183e11, 5e-10},
 	} {
-		name := fmt.Sprintf("%d copies, failure %g, serial %v: ", c.copies, c.failure, c.serial)
-		rates := replicas(c.copies, c.failure, 1, c.serial)
-		same(t, name+"mean time to loss", rates.MeanTime(0, c.copies), c.mean, c.tolerance)
+		name := fmt.Sprintf("%d copies, failure %g, serial %v: ", c.replicaCount, c.failureRate, c.serial)
+		rates := replicaChain(c.replicaCount, c.failureRate, 1, c.serial)
+		checkClose(t, name+"mean time to loss", rates.MeanFirstPassageTime(0, c.replicaCount), c.mean, c.tolerance)
 	}
 }
 
-// TestStripesOfAWarehouse: three copies of each block of 256 MB on 3,000 nodes with 30 PB, a
-// node failing every 4 years, repairs over 1 Gb/s one at a time. Sathiamoorthy et al.,
-// XORing Elephants (VLDB 2013), table 1, has 2.3079e10 days until any block is lost.
-func TestStripesOfAWarehouse(t *testing.T) {
+// TestMeanTimeToLossMatchesXORingElephants models three replicas of each 256 MB block on 3,000
+// nodes with 30 PB. A node fails every 4 years, and repairs run one at a time at 1 Gb/s.
+// Sathiamoorthy et al., XORing Elephants (VLDB 2013), table 1, gives 2.3079e10 days until any block
+// is lost.
+func TestMeanTimeToLossMatchesXORingElephants(t *testing.T) {
 	const block, petabyte, gigabit = 256 << 20, 1 << 50, 1 << 30 / 8
-	repairs := 86_400 / (float64(block) / gigabit) // a day
+	repairs := 86_400 / (float64(block) / gigabit) // repairs per day
 	sets := 30.0 * petabyte / (3 * block)
-	same(t, "days to a loss", replicas(3, 1/(4*365.0), repairs, true).MeanTime(0, 3)/sets, 2.3079e10, 3e-5)
+	checkClose(t, "days to a loss", replicaChain(3, 1/(4*365.0), repairs, true).MeanFirstPassageTime(0, 3)/sets, 2.3079e10, 3e-5)
 }
 
-// TestTinyRates: what is rarer than a difference from 1 can show has all its digits. Of copies that go
-// one by one, at rates f, and come back, at rates r, the mean time until one more is away is
-// m[i] = 1/f[i] + r[i]/f[i] · m[i−1] (Feller, volume 1, chapter XIV).
-func TestTinyRates(t *testing.T) {
-	rates, sum, m := replicas(6, 1e-6, 1, false), 0.0, 0.0
-	for away := range 6 {
-		back := 0.0
-		if away > 0 {
-			back = rates[away][away-1]
+// TestTinyRatesKeepFullPrecision checks events whose probability is below the machine epsilon. For
+// replicas that fail one by one at rates f and recover at rates r, the mean time until one more is
+// down is m[i] = 1/f[i] + r[i]/f[i] · m[i−1] (Feller, volume 1, chapter XIV).
+func TestTinyRatesKeepFullPrecision(t *testing.T) {
+	rates, sum, m := replicaChain(6, 1e-6, 1, false), 0.0, 0.0
+	for down := range 6 {
+		repairRate := 0.0
+		if down > 0 {
+			repairRate = rates[down][down-1]
 		}
-		m = 1/rates[away][away+1] + back/rates[away][away+1]*m
+		m = 1/rates[down][down+1] + repairRate/rates[down][down+1]*m
 		sum += m
 	}
-	same(t, "time until six are lost", rates.MeanTime(0, 6), sum, 1e-14)
+	checkClose(t, "time until six are lost", rates.MeanFirstPassageTime(0, 6), sum, 1e-14)
 }
 
-// TestWhatNeverEnds: a state without a way on swallows the chain.
-func TestWhatNeverEnds(t *testing.T) {
-	rates := Rates{{0, 1, 3}, {0, 0, 0}, {0, 0, 0}}
-	if got := rates.MeanTime(0, 1); !math.IsInf(got, 1) {
+func TestAbsorbingStateGivesInfiniteMeanTime(t *testing.T) {
+	rates := RateMatrix{{0, 1, 3}, {0, 0, 0}, {0, 0, 0}}
+	if got := rates.MeanFirstPassageTime(0, 1); !math.IsInf(got, 1) {
 		t.Errorf("mean time to what may never come = %v", got)
 	}
-	same(t, "mean time to what comes", Rates{{0, 4}, {0, 0}}.MeanTime(0, 1), 0.25, 0)
+	checkClose(t, "mean time to what comes", RateMatrix{{0, 4}, {0, 0}}.MeanFirstPassageTime(0, 1), 0.25, 0)
 }

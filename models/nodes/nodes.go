@@ -1,12 +1,14 @@
-// Package nodes is the machines that group members run on: who gets room at once, and who waits for a new node. Seconds
-// and days both ask it.
+// Package nodes models the Kubernetes nodes that consumer pods run on: which pods start immediately
+// and which wait for a new node. Both the batch model and the flow model use it.
 //
-// Members fill the oldest nodes first. Spare room is kept as Kubernetes' Cluster Autoscaler does it with placeholder
-// pods ("overprovisioning" in its FAQ): whoever takes some starts at once, and a new node is ordered in the same moment. A node
-// is removed when it is empty and has not been needed for a while; members are never moved to empty one.
+// Pods fill the oldest nodes first. Spare capacity is kept with placeholder pods, as in the
+// Kubernetes Cluster Autoscaler ("overprovisioning" in its FAQ): a pod that takes spare capacity
+// starts immediately, and a new node is requested at the same moment. A node is removed when it is
+// empty and has been unneeded for a while. Pods are never moved to empty a node.
 //
-// It schedules nothing. Who asks for room is told at once when it will be there, and whom somebody else's leaving
-// lets in sooner is told to the one who reports that. Times of calls never fall.
+// The package schedules no events. Schedule immediately returns when a pod can start, and Release
+// returns any waiting pod that can now start sooner. The times passed to successive calls must not
+// decrease.
 package nodes
 
 import (
@@ -17,30 +19,33 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A Member is one pod of a group of the scenario, by its number from 0. A pod may run several consumers.
-type Member struct{ Group, Number int }
+// A Member identifies one pod of a consumer group by group index and zero-based pod index. A pod
+// may run several consumers.
+type Member struct{ Group, Index int }
 
-// A Start is when a member has room.
-type Start struct {
+// A PodStart is the time at which a pod's node is ready for it.
+type PodStart struct {
 	Member
 	At sim.Time
 }
 
-// Pools are the nodes of all groups of a run. A nil one has room for everybody at once.
+// Pools holds the node pools of all consumer groups in a run. A nil *Pools has unlimited capacity,
+// so every pod starts immediately.
 type Pools struct {
-	spec    *scenario.Spec
-	pools   []pool
-	seats   [][]seat        // by group and member; nil: the group has no nodes
-	longest []time.Duration // by group: of the waits that are over
+	spec        *scenario.Spec
+	pools       []pool
+	assignments [][]assignment  // indexed by group and pod; nil for a group without nodes
+	longestWait []time.Duration // longest completed wait for a node, per group
 }
 
-// A seat is where a member runs or is going to.
-type seat struct {
-	node  *node // nil: it has none
-	asked sim.Time
+// An assignment is the node on which a pod runs or will run.
+type assignment struct {
+	node        *node // nil if the pod has no node
+	requestedAt sim.Time
 }
 
-// New packs the members that a run begins with. It returns nil if no group has nodes.
+// New returns the node pools with the initial pods packed onto nodes. It returns nil if no group
+// has nodes.
 func New(spec *scenario.Spec, begin sim.Time) *Pools {
 	var p *Pools
 	for g := range spec.Groups {
@@ -49,156 +54,159 @@ func New(spec *scenario.Spec, begin sim.Time) *Pools {
 			continue
 		}
 		if p == nil {
-			p = &Pools{spec: spec, seats: make([][]seat, len(spec.Groups)), longest: make([]time.Duration, len(spec.Groups))}
+			p = &Pools{spec: spec, assignments: make([][]assignment, len(spec.Groups)), longestWait: make([]time.Duration, len(spec.Groups))}
 		}
 		for len(p.pools) <= n.Pool {
-			p.pools = append(p.pools, pool{is: n, ends: begin.Add(spec.Duration)})
+			p.pools = append(p.pools, pool{config: n, billingEnd: begin.Add(spec.Duration)})
 		}
-		p.seats[g] = make([]seat, spec.Groups[g].MostPods())
-		for i := range spec.Groups[g].Pods() {
-			p.seats[g][i] = seat{p.poolOf(g).pack(begin, Member{g, i}), begin}
+		p.assignments[g] = make([]assignment, spec.Groups[g].MaxPods())
+		for i := range spec.Groups[g].InitialPods() {
+			p.assignments[g][i] = assignment{p.poolOf(g).packInitialPod(begin, Member{g, i}), begin}
 		}
 	}
 	if p != nil {
-		p.keepSpare(begin)
+		p.addSpareCapacity(begin)
 	}
 	return p
 }
 
-// keepSpare adds the room that groups keep free to the nodes that a run begins with.
-func (p *Pools) keepSpare(begin sim.Time) {
+// addSpareCapacity adds the spare capacity that the groups keep free to the initial nodes.
+func (p *Pools) addSpareCapacity(begin sim.Time) {
 	for g := range p.spec.Groups {
 		switch n := p.spec.Groups[g].Nodes; {
 		case n == nil:
 		case n.Reserved:
 			for range n.Spare * n.Members {
-				p.poolOf(g).pack(begin, Member{g, placeholder})
+				p.poolOf(g).packInitialPod(begin, Member{g, placeholderIndex})
 			}
 		default:
-			p.poolOf(g).spare += n.Spare * n.Members
+			p.poolOf(g).spareSlots += n.Spare * n.Members
 		}
 	}
 	for i := range p.pools {
-		for x := &p.pools[i]; x.free < x.spare; {
-			x.add(begin, begin)
+		for x := &p.pools[i]; x.freeSlots < x.spareSlots; {
+			x.addNode(begin, begin)
 		}
 	}
 }
 
 func (p *Pools) poolOf(group int) *pool { return &p.pools[p.spec.Groups[group].Nodes.Pool] }
 
-func (p *Pools) has(group int) bool { return p != nil && p.seats[group] != nil }
+func (p *Pools) hasNodes(group int) bool { return p != nil && p.assignments[group] != nil }
 
-// Ask finds room for a member, and returns when that is there.
-func (p *Pools) Ask(now sim.Time, m Member) sim.Time {
-	if !p.has(m.Group) {
+// Schedule assigns a pod to a node and returns when that node is ready.
+func (p *Pools) Schedule(now sim.Time, m Member) sim.Time {
+	if !p.hasNodes(m.Group) {
 		return now
 	}
-	s := &p.seats[m.Group][m.Number]
+	s := &p.assignments[m.Group][m.Index]
 	if s.node == nil {
 		x := p.poolOf(m.Group)
-		x.shrink(now)
-		*s = seat{x.place(now, m, p.spec.Groups[m.Group].Nodes.Reserved), now}
-		x.settle(now)
+		x.removeIdleNodes(now)
+		*s = assignment{x.placePod(now, m, p.spec.Groups[m.Group].Nodes.Reserved), now}
+		x.reconcileSpare(now)
 	}
-	return max(now, s.node.ready)
+	return max(now, s.node.readyAt)
 }
 
-// Ready is from when on a member has room: Never if it has asked for none, or has lost it.
-func (p *Pools) Ready(m Member) sim.Time {
-	if !p.has(m.Group) {
+// ReadyAt returns when a pod's node is ready, or sim.Never if the pod is not scheduled or has lost
+// its node.
+func (p *Pools) ReadyAt(m Member) sim.Time {
+	if !p.hasNodes(m.Group) {
 		return 0
 	}
-	if n := p.seats[m.Group][m.Number].node; n != nil {
-		return n.ready
+	if n := p.assignments[m.Group][m.Index].node; n != nil {
+		return n.readyAt
 	}
 	return sim.Never
 }
 
-// Release frees the room of a member. Moved says that one who waits gets it, and so starts sooner.
-func (p *Pools) Release(now sim.Time, m Member) (sooner Start, moved bool) {
-	if !p.has(m.Group) || p.seats[m.Group][m.Number].node == nil {
-		return Start{}, false
+// Release frees a pod's slot on its node. If a waiting pod takes over the slot, moved is true and
+// promoted holds that pod's earlier start.
+func (p *Pools) Release(now sim.Time, m Member) (promoted PodStart, moved bool) {
+	if !p.hasNodes(m.Group) || p.assignments[m.Group][m.Index].node == nil {
+		return PodStart{}, false
 	}
-	x, n := p.poolOf(m.Group), p.seats[m.Group][m.Number].node
-	x.shrink(now)
-	p.unseat(now, m)
-	x.leave(n, m)
-	if sooner.Member, moved = x.refill(now, n); moved {
-		s := &p.seats[sooner.Group][sooner.Number]
-		sooner.At, s.node = max(now, n.ready), n
-		p.longest[sooner.Group] = max(p.longest[sooner.Group], now.Sub(s.asked))
+	x, n := p.poolOf(m.Group), p.assignments[m.Group][m.Index].node
+	x.removeIdleNodes(now)
+	p.unassign(now, m)
+	x.removePod(n, m)
+	if promoted.Member, moved = x.fillFreedSlot(now, n); moved {
+		s := &p.assignments[promoted.Group][promoted.Index]
+		promoted.At, s.node = max(now, n.readyAt), n
+		p.longestWait[promoted.Group] = max(p.longestWait[promoted.Group], now.Sub(s.requestedAt))
 	}
-	x.settle(now)
-	return sooner, moved
+	x.reconcileSpare(now)
+	return promoted, moved
 }
 
-// unseat ends a member's stay, or its wait.
-func (p *Pools) unseat(now sim.Time, m Member) {
-	s := &p.seats[m.Group][m.Number]
-	p.longest[m.Group] = max(p.longest[m.Group], min(now, s.node.ready).Sub(s.asked))
+// unassign removes a running or waiting pod from its node and records how long it waited.
+func (p *Pools) unassign(now sim.Time, m Member) {
+	s := &p.assignments[m.Group][m.Index]
+	p.longestWait[m.Group] = max(p.longestWait[m.Group], min(now, s.node.readyAt).Sub(s.requestedAt))
 	s.node = nil
 }
 
-// Nowhere is why a fault that loses no member is skipped.
-const Nowhere = "the first member of its group runs on no node"
+// NoNodeReason explains why a node fault that affects no pod is skipped.
+const NoNodeReason = "the first member of its group runs on no node"
 
-// Lose takes away the node that a fault names, and returns the members that were on it and when they ask for room again.
-// There are none if the first member of the group runs nowhere. A node that is back before another one can be takes
-// that one's place.
-func (p *Pools) Lose(now sim.Time, f *scenario.Fault) (lost []Member, again sim.Time) {
-	if p.Ready(Member{f.Target.Group, 0}) > now {
+// LoseNode removes the node that a fault targets. It returns the pods that were on the node and the
+// time at which they are rescheduled. No pods are returned if the group's first pod is not running.
+// If the node recovers before a replacement could start, it takes the place of the replacement.
+func (p *Pools) LoseNode(now sim.Time, f *scenario.Fault) (lost []Member, rescheduleAt sim.Time) {
+	if p.ReadyAt(Member{f.Target.Group, 0}) > now {
 		return nil, now
 	}
-	x, n := p.poolOf(f.Target.Group), p.seats[f.Target.Group][0].node
-	x.shrink(now)
-	x.remove(now, n)
-	if f.Duration < x.is.EvictAfter+x.is.Start {
-		x.add(now, now.Add(f.Duration))
+	x, n := p.poolOf(f.Target.Group), p.assignments[f.Target.Group][0].node
+	x.removeIdleNodes(now)
+	x.removeNode(now, n)
+	if f.Duration < x.config.EvictAfter+x.config.Start {
+		x.addNode(now, now.Add(f.Duration))
 	}
 	for _, m := range n.members {
-		if m.Number == placeholder {
-			x.place(now, m, false)
+		if m.Index == placeholderIndex {
+			x.placePod(now, m, false)
 			continue
 		}
-		p.unseat(now, m)
+		p.unassign(now, m)
 		lost = append(lost, m)
 	}
-	x.settle(now)
-	return lost, now.Add(min(x.is.EvictAfter, f.Duration))
+	x.reconcileSpare(now)
+	return lost, now.Add(min(x.config.EvictAfter, f.Duration))
 }
 
-// Colocated returns the members on the node that runs the first member of a group, including that
-// member. It returns none if that member is not running.
-func (p *Pools) Colocated(now sim.Time, group int) (members []Member) {
-	if p.Ready(Member{group, 0}) > now {
+// ColocatedMembers returns the pods on the node that runs the first pod of a group, including that
+// pod. It returns none if that pod is not running.
+func (p *Pools) ColocatedMembers(now sim.Time, group int) (members []Member) {
+	if p.ReadyAt(Member{group, 0}) > now {
 		return nil
 	}
-	for _, m := range p.seats[group][0].node.members {
-		if m.Number != placeholder {
+	for _, m := range p.assignments[group][0].node.members {
+		if m.Index != placeholderIndex {
 			members = append(members, m)
 		}
 	}
 	return members
 }
 
-// Report writes into a sheet, which has its groups, what has been counted until the end of the run.
-func (p *Pools) Report(end sim.Time, s *tally.Sheet) {
+// Report writes the node time and the longest waits up to the end of the run into s, whose Groups
+// must already be allocated.
+func (p *Pools) Report(end sim.Time, s *tally.Counts) {
 	if p == nil {
 		return
 	}
-	paid := make([]float64, len(p.pools))
+	nodeSeconds := make([]float64, len(p.pools))
 	for i := range p.pools {
-		paid[i] = p.pools[i].seconds(end)
-		s.NodeSeconds += paid[i]
+		nodeSeconds[i] = p.pools[i].totalNodeSeconds(end)
+		s.NodeSeconds += nodeSeconds[i]
 	}
-	for g := range p.seats {
-		if p.has(g) {
-			s.Groups[g].NodeWait, s.Groups[g].NodeSeconds = p.longest[g], paid[p.spec.Groups[g].Nodes.Pool]
+	for g := range p.assignments {
+		if p.hasNodes(g) {
+			s.Groups[g].NodeWait, s.Groups[g].NodeSeconds = p.longestWait[g], nodeSeconds[p.spec.Groups[g].Nodes.Pool]
 		}
-		for _, x := range p.seats[g] {
+		for _, x := range p.assignments[g] {
 			if x.node != nil {
-				s.Groups[g].NodeWait = max(s.Groups[g].NodeWait, min(end, x.node.ready).Sub(x.asked))
+				s.Groups[g].NodeWait = max(s.Groups[g].NodeWait, min(end, x.node.readyAt).Sub(x.requestedAt))
 			}
 		}
 	}

@@ -12,114 +12,117 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-func minute(n float64) sim.Time { return sim.Time(n * float64(time.Minute)) }
+func atMinute(n float64) sim.Time { return sim.Time(n * float64(time.Minute)) }
 
-// group runs on nodes for four members that start in 3 min, and may have 20.
-func group(members, spare int, reserved bool) scenario.Group {
+// newTestGroup returns a group that can scale to 20 pods, on nodes that hold four pods and start in
+// 3 min.
+func newTestGroup(members, spare int, reserved bool) scenario.Group {
 	return scenario.Group{
 		Members: members, Autoscaler: &autoscale.Config{Max: 20},
-		Nodes: &scenario.Nodes{Members: 4, Start: 3 * time.Minute, Idle: 10 * time.Minute, Spare: spare, Reserved: reserved},
+		Nodes: &scenario.NodePool{Members: 4, Start: 3 * time.Minute, Idle: 10 * time.Minute, Spare: spare, Reserved: reserved},
 	}
 }
 
-func hourOf(groups ...scenario.Group) *Pools {
+func newOneHourPools(groups ...scenario.Group) *Pools {
 	return New(&scenario.Spec{Duration: time.Hour, Groups: groups}, 0)
 }
 
-// grow asks for members from … to−1, and returns the minutes at which they have room.
-func grow(p *Pools, at float64, group, from, to int) (minutes []float64) {
+// schedulePods schedules the pods with indices in [from, to) and returns the minute at which each
+// can start.
+func schedulePods(p *Pools, at float64, group, from, to int) (minutes []float64) {
 	for n := from; n < to; n++ {
-		minutes = append(minutes, time.Duration(p.Ask(minute(at), Member{group, n})).Minutes())
+		minutes = append(minutes, time.Duration(p.Schedule(atMinute(at), Member{group, n})).Minutes())
 	}
 	return minutes
 }
 
-func expect(t *testing.T, what string, got []float64, want ...float64) {
+func checkStartMinutes(t *testing.T, what string, got []float64, want ...float64) {
 	t.Helper()
 	if !slices.Equal(got, want) {
 		t.Errorf("%s have room at minutes %v, want %v", what, got, want)
 	}
 }
 
-func report(p *Pools) *tally.Sheet {
-	s := &tally.Sheet{Groups: make([]tally.Group, len(p.seats))}
-	p.Report(minute(60), s)
+func reportAfterOneHour(p *Pools) *tally.Counts {
+	s := &tally.Counts{Groups: make([]tally.Group, len(p.assignments))}
+	p.Report(atMinute(60), s)
 	return s
 }
 
-func TestSpareRoomIsUsedAndOrderedAgain(t *testing.T) {
-	p := hourOf(group(3, 1, false))
-	expect(t, "one beside the first three, four on the spare node, and the next", grow(p, 5, 0, 3, 9), 5, 5, 5, 5, 5, 8)
-	expect(t, "those that come while nodes start", grow(p, 6, 0, 9, 17), 8, 8, 8, 8, 8, 8, 8, 9)
-	if s := report(p); s.Groups[0].NodeWait != 3*time.Minute || s.NodeSeconds != 60*(2*60+2*55+2*54) {
+func TestSpareCapacityIsUsedAndReplenished(t *testing.T) {
+	p := newOneHourPools(newTestGroup(3, 1, false))
+	checkStartMinutes(t, "one beside the first three, four on the spare node, and the next", schedulePods(p, 5, 0, 3, 9), 5, 5, 5, 5, 5, 8)
+	checkStartMinutes(t, "those that come while nodes start", schedulePods(p, 6, 0, 9, 17), 8, 8, 8, 8, 8, 8, 8, 9)
+	if s := reportAfterOneHour(p); s.Groups[0].NodeWait != 3*time.Minute || s.NodeSeconds != 60*(2*60+2*55+2*54) {
 		t.Errorf("the longest wait is %v, and nodes took %g min", s.Groups[0].NodeWait, s.NodeSeconds/60)
 	}
 }
 
-func TestReservedRoomIsNobodyElses(t *testing.T) {
-	shared, reserved := hourOf(group(4, 1, false), group(4, 1, false)), hourOf(group(4, 1, false), group(4, 1, true))
-	expect(t, "the first who come", grow(shared, 5, 0, 4, 12), 5, 5, 5, 5, 5, 5, 5, 5)
-	expect(t, "the others", grow(shared, 6, 1, 4, 6), 8, 8)
-	expect(t, "the first who come beside reserved room", grow(reserved, 5, 0, 4, 12), 5, 5, 5, 5, 8, 8, 8, 8)
-	expect(t, "its owners", grow(reserved, 6, 1, 4, 9), 6, 6, 6, 6, 8)
+func TestReservedCapacityIsExclusiveToItsGroup(t *testing.T) {
+	shared, reserved := newOneHourPools(newTestGroup(4, 1, false), newTestGroup(4, 1, false)), newOneHourPools(newTestGroup(4, 1, false), newTestGroup(4, 1, true))
+	checkStartMinutes(t, "the first who come", schedulePods(shared, 5, 0, 4, 12), 5, 5, 5, 5, 5, 5, 5, 5)
+	checkStartMinutes(t, "the others", schedulePods(shared, 6, 1, 4, 6), 8, 8)
+	checkStartMinutes(t, "the first who come beside reserved room", schedulePods(reserved, 5, 0, 4, 12), 5, 5, 5, 5, 8, 8, 8, 8)
+	checkStartMinutes(t, "its owners", schedulePods(reserved, 6, 1, 4, 9), 6, 6, 6, 6, 8)
 }
 
-func TestWhoWaitsGetsRoomThatBecomesFree(t *testing.T) {
-	p := hourOf(group(4, 0, false), group(4, 0, false))
-	grow(p, 5, 0, 4, 6)
-	if next, moved := p.Release(minute(6), Member{1, 3}); !moved || next != (Start{Member{0, 4}, minute(6)}) {
+func TestWaitingPodTakesFreedSlot(t *testing.T) {
+	p := newOneHourPools(newTestGroup(4, 0, false), newTestGroup(4, 0, false))
+	schedulePods(p, 5, 0, 4, 6)
+	if next, moved := p.Release(atMinute(6), Member{1, 3}); !moved || next != (PodStart{Member{0, 4}, atMinute(6)}) {
 		t.Errorf("%v gets it: %v", next, moved)
 	}
-	if _, moved := p.Release(minute(9), Member{1, 2}); moved {
+	if _, moved := p.Release(atMinute(9), Member{1, 2}); moved {
 		t.Error("a member that runs is moved")
 	}
 }
 
-func TestEmptyNodesGoAfterAWhile(t *testing.T) {
-	for _, c := range []struct{ back, room, paid float64 }{{14, 14, 120}, {16, 19, 60 + 15 + 44}} {
-		p := hourOf(group(5, 0, false))
-		p.Release(minute(5), Member{0, 4})
-		expect(t, "members that return", grow(p, c.back, 0, 4, 5), c.room)
-		if paid := report(p).NodeSeconds / 60; paid != c.paid {
-			t.Errorf("back after %g min: nodes took %g min, want %g", c.back, paid, c.paid)
+func TestEmptyNodesAreRemovedAfterIdleTimeout(t *testing.T) {
+	for _, c := range []struct{ returnMinute, wantStartMinute, nodeMinutes float64 }{{14, 14, 120}, {16, 19, 60 + 15 + 44}} {
+		p := newOneHourPools(newTestGroup(5, 0, false))
+		p.Release(atMinute(5), Member{0, 4})
+		checkStartMinutes(t, "members that return", schedulePods(p, c.returnMinute, 0, 4, 5), c.wantStartMinute)
+		if nodeMinutes := reportAfterOneHour(p).NodeSeconds / 60; nodeMinutes != c.nodeMinutes {
+			t.Errorf("back after %g min: nodes took %g min, want %g", c.returnMinute, nodeMinutes, c.nodeMinutes)
 		}
 	}
 }
 
-func TestLostNodeTakesItsMembersAlong(t *testing.T) {
+func TestNodeLossEvictsItsPods(t *testing.T) {
 	for _, c := range []struct {
-		spare int
-		away  time.Duration
-		room  float64
+		spare           int
+		downtime        time.Duration
+		wantStartMinute float64
 	}{{0, scenario.Forever, 8}, {1, scenario.Forever, 5}, {0, time.Minute, 6}, {0, time.Hour, 8}} {
-		p := hourOf(group(3, c.spare, false), group(5, 0, false))
-		lost, _ := p.Lose(minute(5), &scenario.Fault{Duration: c.away})
+		p := newOneHourPools(newTestGroup(3, c.spare, false), newTestGroup(5, 0, false))
+		lost, _ := p.LoseNode(atMinute(5), &scenario.Fault{Duration: c.downtime})
 		if !slices.Equal(lost, []Member{{0, 0}, {0, 1}, {0, 2}, {1, 0}}) {
 			t.Fatalf("lost are %v", lost)
 		}
-		if again, _ := p.Lose(minute(5), &scenario.Fault{}); len(again) > 0 {
+		if again, _ := p.LoseNode(atMinute(5), &scenario.Fault{}); len(again) > 0 {
 			t.Errorf("%v are lost twice", again)
 		}
-		expect(t, "its members", grow(p, 5, 0, 0, 3), c.room, c.room, c.room)
+		checkStartMinutes(t, "its members", schedulePods(p, 5, 0, 0, 3), c.wantStartMinute, c.wantStartMinute, c.wantStartMinute)
 	}
 }
 
-// TestRoomIsNeverOverbooked: whatever comes and goes, no node has more than it holds, spare and reserved room is there
-// or ordered, and nobody waits for longer than a node takes.
-func TestRoomIsNeverOverbooked(t *testing.T) {
-	p, draws := hourOf(group(5, 1, false), group(2, 2, true), group(7, 0, false)), rng.New(1, "test", "nodes")
+// TestNodesAreNeverOvercommitted applies random operations and checks that no node exceeds its
+// capacity, that spare and reserved capacity is available or requested, and that no pod waits
+// longer than a node takes to start.
+func TestNodesAreNeverOvercommitted(t *testing.T) {
+	p, draws := newOneHourPools(newTestGroup(5, 1, false), newTestGroup(2, 2, true), newTestGroup(7, 0, false)), rng.New(1, "test", "nodes")
 	now := sim.Time(0)
 	for range 5000 {
 		now = now.Add(draws.UniformDuration(0, time.Minute))
 		switch m := (Member{draws.IntN(3), draws.IntN(20)}); draws.IntN(21) / 10 {
 		case 0:
-			if at := p.Ask(now, m); at.Sub(now) > 3*time.Minute {
+			if at := p.Schedule(now, m); at.Sub(now) > 3*time.Minute {
 				t.Fatalf("a wait of %v", at.Sub(now))
 			}
 		case 1:
 			p.Release(now, m)
 		default:
-			p.Lose(now, &scenario.Fault{Target: scenario.Target{Group: m.Group}, Duration: draws.UniformDuration(0, 6*time.Minute)})
+			p.LoseNode(now, &scenario.Fault{Target: scenario.Target{Group: m.Group}, Duration: draws.UniformDuration(0, 6*time.Minute)})
 		}
 		free, held := 0, 0
 		for _, n := range p.pools[0].nodes {
@@ -127,15 +130,15 @@ func TestRoomIsNeverOverbooked(t *testing.T) {
 				t.Fatalf("%v on one node", n.members)
 			}
 			for _, m := range n.members {
-				if m.Number == placeholder {
+				if m.Index == placeholderIndex {
 					held++
-				} else if p.seats[m.Group][m.Number].node != n {
+				} else if p.assignments[m.Group][m.Index].node != n {
 					t.Fatalf("%v is on a node that it does not know", m)
 				}
 			}
 		}
-		if free != p.pools[0].free || free < 4 || held != 8 {
-			t.Fatalf("room for %d is free, %d by the count, and for %d reserved", free, p.pools[0].free, held)
+		if free != p.pools[0].freeSlots || free < 4 || held != 8 {
+			t.Fatalf("room for %d is free, %d by the count, and for %d reserved", free, p.pools[0].freeSlots, held)
 		}
 	}
 }

@@ -7,142 +7,146 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// placeholder is the number of what holds the room of one member for a group that has reserved it.
-const placeholder = -1
+// placeholderIndex is the Member.Index of a placeholder pod, which reserves one slot for its group.
+const placeholderIndex = -1
 
-// A node is there, or has been ordered.
+// A node is a machine that is running or has been requested.
 type node struct {
-	ordered, ready sim.Time
-	members        []Member // in the order in which they came
+	requestedAt, readyAt sim.Time
+	members              []Member // pods on the node, in order of arrival
 }
 
-// A pool is nodes that are alike.
+// A pool is a set of identical nodes.
 type pool struct {
-	is       *scenario.Nodes
-	nodes    []*node    // in the order in which they are ready
-	free     int        // room on all of them
-	spare    int        // room that is kept free for whoever comes first
-	unneeded []sim.Time // since when it could do without one empty node, without two, and so on
-	ends     sim.Time   // of the time that is paid for
-	paid     float64    // seconds of nodes that are gone
+	config             *scenario.NodePool
+	nodes              []*node    // sorted by readyAt
+	freeSlots          int        // free pod slots on all nodes
+	spareSlots         int        // pod slots to keep free for any group
+	unneededSince      []sim.Time // element i is the time since which i+1 empty nodes have been unneeded
+	billingEnd         sim.Time   // end of the billed period
+	removedNodeSeconds float64    // billed seconds of the nodes that have been removed
 }
 
-// add orders a node.
-func (x *pool) add(now, ready sim.Time) *node {
+// addNode requests a node that becomes available at ready.
+func (x *pool) addNode(now, ready sim.Time) *node {
 	at := len(x.nodes)
-	for at > 0 && x.nodes[at-1].ready > ready {
+	for at > 0 && x.nodes[at-1].readyAt > ready {
 		at--
 	}
-	x.nodes, x.free = slices.Insert(x.nodes, at, &node{ordered: now, ready: ready}), x.free+x.is.Members
+	x.nodes, x.freeSlots = slices.Insert(x.nodes, at, &node{requestedAt: now, readyAt: ready}), x.freeSlots+x.config.Members
 	return x.nodes[at]
 }
 
-func (x *pool) remove(now sim.Time, n *node) {
+func (x *pool) removeNode(now sim.Time, n *node) {
 	x.nodes = slices.DeleteFunc(x.nodes, func(o *node) bool { return o == n })
-	x.free -= x.is.Members - len(n.members)
-	x.paid += x.price(n, now)
+	x.freeSlots -= x.config.Members - len(n.members)
+	x.removedNodeSeconds += x.billedSeconds(n, now)
 }
 
-// price is for how many seconds a node has been paid by a time.
-func (x *pool) price(n *node, until sim.Time) float64 {
-	return max(0, min(until, x.ends).Sub(n.ordered).Seconds())
+// billedSeconds returns the number of seconds billed for a node up to until.
+func (x *pool) billedSeconds(n *node, until sim.Time) float64 {
+	return max(0, min(until, x.billingEnd).Sub(n.requestedAt).Seconds())
 }
 
-// seconds are those of all nodes by the end of the run.
-func (x *pool) seconds(end sim.Time) float64 {
-	x.shrink(end)
-	sum := x.paid
+// totalNodeSeconds returns the billed seconds of all nodes up to the end of the run.
+func (x *pool) totalNodeSeconds(end sim.Time) float64 {
+	x.removeIdleNodes(end)
+	sum := x.removedNodeSeconds
 	for _, n := range x.nodes {
-		sum += x.price(n, end)
+		sum += x.billedSeconds(n, end)
 	}
 	return sum
 }
 
-func (x *pool) enter(n *node, m Member) *node {
-	n.members, x.free = append(n.members, m), x.free-1
+func (x *pool) addPod(n *node, m Member) *node {
+	n.members, x.freeSlots = append(n.members, m), x.freeSlots-1
 	return n
 }
 
-func (x *pool) leave(n *node, m Member) {
+func (x *pool) removePod(n *node, m Member) {
 	at := slices.Index(n.members, m)
-	n.members, x.free = slices.Delete(n.members, at, at+1), x.free+1
+	n.members, x.freeSlots = slices.Delete(n.members, at, at+1), x.freeSlots+1
 }
 
-// pack puts one of those that a run begins with behind the others.
-func (x *pool) pack(begin sim.Time, m Member) *node {
-	if x.free == 0 {
-		x.add(begin, begin)
+// packInitialPod puts a pod that exists at the start of the run on the last node, adding a node if
+// all are full.
+func (x *pool) packInitialPod(begin sim.Time, m Member) *node {
+	if x.freeSlots == 0 {
+		x.addNode(begin, begin)
 	}
-	return x.enter(x.nodes[len(x.nodes)-1], m)
+	return x.addPod(x.nodes[len(x.nodes)-1], m)
 }
 
-// place gives a member the room that is ready first. If its group had reserved that, the placeholder looks for new room.
-func (x *pool) place(now sim.Time, m Member, reserved bool) *node {
-	held := Member{m.Group, placeholder}
+// placePod puts a pod in the slot that is ready first. If the pod's group had reserved that slot,
+// the displaced placeholder is placed elsewhere.
+func (x *pool) placePod(now sim.Time, m Member, reserved bool) *node {
+	held := Member{m.Group, placeholderIndex}
 	for _, n := range x.nodes {
-		if len(n.members) < x.is.Members {
-			return x.enter(n, m)
+		if len(n.members) < x.config.Members {
+			return x.addPod(n, m)
 		}
 		if reserved && slices.Contains(n.members, held) {
-			x.leave(n, held)
-			x.enter(n, m)
-			x.place(now, held, false)
+			x.removePod(n, held)
+			x.addPod(n, m)
+			x.placePod(now, held, false)
 			return n
 		}
 	}
-	return x.enter(x.add(now, now.Add(x.is.Start)), m)
+	return x.addPod(x.addNode(now, now.Add(x.config.Start)), m)
 }
 
-// refill gives room that has become free on a node to the member that has waited longest for a later one, and returns
-// it. Else the last placeholder moves there, so that it keeps no node from being empty.
-func (x *pool) refill(now sim.Time, to *node) (Member, bool) {
+// fillFreedSlot gives a freed slot to the pod that has waited longest for a later node, and returns
+// that pod. If no pod is waiting, it moves the last placeholder into the slot, so that placeholders
+// do not keep nodes from emptying.
+func (x *pool) fillFreedSlot(now sim.Time, to *node) (Member, bool) {
 	later := x.nodes[slices.Index(x.nodes, to)+1:]
 	for _, n := range later {
-		if n.ready <= max(now, to.ready) {
+		if n.readyAt <= max(now, to.readyAt) {
 			continue
 		}
-		if at := slices.IndexFunc(n.members, func(m Member) bool { return m.Number != placeholder }); at >= 0 {
+		if at := slices.IndexFunc(n.members, func(m Member) bool { return m.Index != placeholderIndex }); at >= 0 {
 			m := n.members[at]
-			x.leave(n, m)
-			x.enter(to, m)
+			x.removePod(n, m)
+			x.addPod(to, m)
 			return m, true
 		}
 	}
 	for _, n := range slices.Backward(later) {
-		if at := slices.IndexFunc(n.members, func(m Member) bool { return m.Number == placeholder }); at >= 0 {
+		if at := slices.IndexFunc(n.members, func(m Member) bool { return m.Index == placeholderIndex }); at >= 0 {
 			m := n.members[at]
-			x.leave(n, m)
-			x.enter(to, m)
+			x.removePod(n, m)
+			x.addPod(to, m)
 			break
 		}
 	}
 	return Member{}, false
 }
 
-// settle orders what is missing of the spare room, and notes how many nodes are not needed from now on.
-func (x *pool) settle(now sim.Time) {
-	for x.free < x.spare {
-		x.add(now, now.Add(x.is.Start))
+// reconcileSpare requests nodes to restore the spare capacity, and records how many empty nodes are
+// unneeded from now on.
+func (x *pool) reconcileSpare(now sim.Time) {
+	for x.freeSlots < x.spareSlots {
+		x.addNode(now, now.Add(x.config.Start))
 	}
-	most, empty := (x.free-x.spare)/x.is.Members, 0
+	most, empty := (x.freeSlots-x.spareSlots)/x.config.Members, 0
 	for i := len(x.nodes) - 1; i >= 0 && empty < most; i-- {
 		if len(x.nodes[i].members) == 0 {
 			empty++
 		}
 	}
-	for len(x.unneeded) < empty {
-		x.unneeded = append(x.unneeded, now)
+	for len(x.unneededSince) < empty {
+		x.unneededSince = append(x.unneededSince, now)
 	}
-	x.unneeded = x.unneeded[:empty]
+	x.unneededSince = x.unneededSince[:empty]
 }
 
-// shrink removes the nodes whose time has run out by now, the newest first.
-func (x *pool) shrink(now sim.Time) {
-	for ; len(x.unneeded) > 0 && x.unneeded[0].Add(x.is.Idle) <= now; x.unneeded = x.unneeded[1:] {
+// removeIdleNodes removes the empty nodes whose idle timeout has expired by now, newest first.
+func (x *pool) removeIdleNodes(now sim.Time) {
+	for ; len(x.unneededSince) > 0 && x.unneededSince[0].Add(x.config.Idle) <= now; x.unneededSince = x.unneededSince[1:] {
 		last := len(x.nodes) - 1
 		for len(x.nodes[last].members) > 0 {
 			last--
 		}
-		x.remove(x.unneeded[0].Add(x.is.Idle), x.nodes[last])
+		x.removeNode(x.unneededSince[0].Add(x.config.Idle), x.nodes[last])
 	}
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 )
 
-// TestACatalogueAsWindowsSavesIt is read, or its error says what to do.
-func TestACatalogueAsWindowsSavesIt(t *testing.T) {
+// TestParseCatalogueHandlesWindowsEncodings checks that a catalogue saved on Windows is either
+// parsed or rejected with an error that explains the fix.
+func TestParseCatalogueHandlesWindowsEncodings(t *testing.T) {
 	t.Parallel()
 	aws, utf16 := hardware.AWS(), "\xff\xfe"
 	for _, c := range string(aws) {
@@ -19,7 +20,7 @@ func TestACatalogueAsWindowsSavesIt(t *testing.T) {
 		"spaces of a web page": strings.ReplaceAll(string(aws), ": ", ":\u00a0"),
 	} {
 		c, err := ParseCatalogue([]byte(source))
-		if err != nil || len(c.Machines) != len(AWS().Machines) {
+		if err != nil || len(c.Machines) != len(AWSCatalogue().Machines) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

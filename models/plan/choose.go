@@ -9,50 +9,52 @@ import (
 )
 
 const (
-	// mostBrokers is where a cluster is better parted in two: a judgement. MSK allows 60
-	// brokers on KRaft unless asked for more.
-	mostBrokers = 150
-	// Alike is the difference in price up to which fewer brokers are better than cheaper ones:
-	// each is one more to patch, to restart and to fail. A judgement.
-	Alike = 1.01
+	// maxBrokers is the size above which a cluster is better split in two. It is a judgement call;
+	// MSK allows 60 brokers on KRaft by default.
+	maxBrokers = 150
+	// PriceTolerance is the price ratio up to which a plan with fewer brokers is preferred over a
+	// cheaper one, because every broker must be patched and restarted and can fail. It is a
+	// judgement call.
+	PriceTolerance = 1.01
 )
 
-// A Plan is a cluster that carries a demand.
+// A Plan is a cluster that is sized for a Demand.
 type Plan struct {
+	Machine           *Machine
+	Disk              Disk
+	Brokers           int
+	Partitions        int
+	ConsumersPerGroup int // number of consumers in each group
+	Usages            []Usage
+	Cost              Cost
+	// BindingConstraint explains why the plan cannot have fewer brokers. It is the most strained
+	// resource of the next smaller cluster, or of this cluster if it is already the smallest
+	// allowed.
+	BindingConstraint Usage
+}
+
+// BrokerCapacity returns the sustained capacity of each broker in the plan.
+func (p *Plan) BrokerCapacity() BrokerCapacity { return p.Machine.capacityWith(p.Disk) }
+
+// A Rejection records an instance type for which no cluster size meets the demand.
+type Rejection struct {
 	Machine    *Machine
-	Disk       Disk
-	Brokers    int
-	Partitions int
-	Members    int // of each group
-	Uses       []Use
-	Cost       Cost
-	// Binds is why there are no fewer brokers: the highest strain of the next smaller
-	// cluster, or of this one where it cannot be smaller.
-	Binds Use
+	Brokers    int   // largest number of brokers that was tried
+	Bottleneck Usage // the resource that is still overloaded at that size
 }
 
-// Broker is what each broker sustains.
-func (p *Plan) Broker() Broker { return p.Machine.broker(p.Disk) }
-
-// A Refusal is a machine of which no cluster carries the demand.
-type Refusal struct {
-	Machine *Machine
-	Brokers int // the most that were tried
-	Use     Use // what still does not fit
-}
-
-// Choose finds the cheapest cluster of each machine that carries the demand, the best first:
-// the cheapest, or one with fewer brokers that costs hardly more. The other machines are
-// refused.
-func Choose(c *Catalogue, d *Demand) ([]Plan, []Refusal) {
+// ChoosePlans finds the cheapest cluster of each instance type that meets the demand, and rejects
+// the types that have none. The best plan comes first: the cheapest, or one with fewer brokers that
+// costs only slightly more.
+func ChoosePlans(c *Catalogue, d *Demand) ([]Plan, []Rejection) {
 	var plans []Plan
-	var refused []Refusal
-	sizes := d.sizes()
+	var rejected []Rejection
+	sizes := d.candidateSizes()
 	for i := range c.Machines {
 		m := &c.Machines[i]
-		best, refusal := c.smallest(m, sizes)
+		best, rejection := c.cheapestPlanFor(m, sizes)
 		if best == nil {
-			refused = append(refused, refusal)
+			rejected = append(rejected, rejection)
 			continue
 		}
 		plans = append(plans, *best)
@@ -61,146 +63,153 @@ func Choose(c *Catalogue, d *Demand) ([]Plan, []Refusal) {
 	if len(plans) > 0 {
 		first := 0
 		for i := range plans {
-			if plans[i].Cost.Total() <= plans[0].Cost.Total()*Alike && plans[i].Brokers < plans[first].Brokers {
+			if plans[i].Cost.Total() <= plans[0].Cost.Total()*PriceTolerance && plans[i].Brokers < plans[first].Brokers {
 				first = i
 			}
 		}
 		best := plans[first]
 		plans = slices.Insert(slices.Delete(plans, first, first+1), 0, best)
 	}
-	return plans, refused
+	return plans, rejected
 }
 
-// A size is a number of brokers, and the demand with the partitions that it then has.
-type size struct {
+// A candidateSize is a number of brokers, together with the demand and its partition count at that
+// size.
+type candidateSize struct {
 	brokers int
 	demand  Demand
 }
 
-// Copied is how many brokers all copies of a record take.
-func (d *Demand) Copied() int { return max(1, upTo(d.Copies), d.Fewest) }
+// MinBrokersForReplicas returns the number of brokers needed to hold all replicas of a partition.
+func (d *Demand) MinBrokersForReplicas() int {
+	return max(1, ceilInt(d.ReplicationFactor), d.MinBrokers)
+}
 
-// Smallest is the number of brokers below which there is no good one.
-func (d *Demand) Smallest() int { return d.next(d.Copied() - 1) }
+// MinBalancedBrokers returns the smallest broker count that holds all replicas and balances leaders
+// evenly.
+func (d *Demand) MinBalancedBrokers() int { return d.nextBalancedSize(d.MinBrokersForReplicas() - 1) }
 
-// sizes are the clusters that are tried: enough brokers for all copies.
-func (d *Demand) sizes() []size {
-	var all []size
-	for n := d.Smallest(); n <= mostBrokers; n = d.next(n) {
-		s := size{n, *d}
-		s.demand.Partitions = d.PartitionsOn(n)
+// candidateSizes returns the cluster sizes to try, from MinBalancedBrokers up to maxBrokers.
+func (d *Demand) candidateSizes() []candidateSize {
+	var all []candidateSize
+	for n := d.MinBalancedBrokers(); n <= maxBrokers; n = d.nextBalancedSize(n) {
+		s := candidateSize{n, *d}
+		s.demand.Partitions = d.PartitionCountFor(n)
 		all = append(all, s)
 	}
 	return all
 }
 
-// next is the next larger number of brokers that is a good one: as many in each zone, and so
-// many that Kafka's own placement lets all of them lead. From partition to partition it goes on
-// by a zone, and by a broker in each zone: with three zones of three brokers it comes back to
-// the first after three partitions, and six of nine brokers lead none.
+// nextBalancedSize returns the next larger broker count that has equally many brokers per zone and
+// lets every broker lead under Kafka's default placement. For each partition Kafka advances by one
+// zone and by one broker within each zone. With three zones of three brokers it returns to the
+// first broker after three partitions, so six of the nine brokers lead nothing.
 //
-// Source: metadata/.../placement/StripedReplicaPlacer.java, in whose comment that is the example.
-func (d *Demand) next(brokers int) int {
+// Source: metadata/.../placement/StripedReplicaPlacer.java, whose comment uses this example.
+func (d *Demand) nextBalancedSize(brokers int) int {
 	zones := max(1, d.Zones)
 	for each := brokers/zones + 1; ; each++ {
-		if common(each, zones) == 1 {
+		if gcd(each, zones) == 1 {
 			return each * zones
 		}
 	}
 }
 
-// common is the greatest common divisor.
-func common(a, b int) int {
+// gcd returns the greatest common divisor of a and b.
+func gcd(a, b int) int {
 	for b > 0 {
 		a, b = b, a%b
 	}
 	return a
 }
 
-// smallest is the cheapest cluster of a machine, over the volumes that it may have.
-func (c *Catalogue) smallest(m *Machine, sizes []size) (best *Plan, refusal Refusal) {
+// cheapestPlanFor returns the cheapest cluster of an instance type, over all storage options that
+// the type supports.
+func (c *Catalogue) cheapestPlanFor(m *Machine, sizes []candidateSize) (best *Plan, rejection Rejection) {
 	kinds := make([]*Volume, 0, len(c.Volumes))
-	if m.Disk > 0 {
+	if m.LocalDiskSize > 0 {
 		kinds = append(kinds, nil)
 	}
-	if m.Link > 0 {
+	if m.VolumeBandwidth > 0 {
 		for i := range c.Volumes {
 			kinds = append(kinds, &c.Volumes[i])
 		}
 	}
 	for _, v := range kinds {
-		p, no := c.on(m, v, sizes)
+		p, rejected := c.smallestPlanWith(m, v, sizes)
 		switch {
-		case p == nil && (refusal.Machine == nil || no.Use.Strain() < refusal.Use.Strain()):
-			refusal = no
+		case p == nil && (rejection.Machine == nil || rejected.Bottleneck.Strain() < rejection.Bottleneck.Strain()):
+			rejection = rejected
 		case p != nil && (best == nil || p.Cost.Total() < best.Cost.Total()):
 			best = p
 		}
 	}
-	return best, refusal
+	return best, rejection
 }
 
-// on is the smallest cluster of a machine with a kind of volume.
-func (c *Catalogue) on(m *Machine, v *Volume, sizes []size) (*Plan, Refusal) {
-	var before Use
+// smallestPlanWith returns the smallest cluster of an instance type and a volume type that meets
+// the demand.
+func (c *Catalogue) smallestPlanWith(m *Machine, v *Volume, sizes []candidateSize) (*Plan, Rejection) {
+	var before Usage
 	for i := range sizes {
-		p := c.sized(m, v, &sizes[i])
-		busiest := Busiest(p.Uses)
+		p := c.planWithSize(m, v, &sizes[i])
+		busiest := MostStrained(p.Usages)
 		if busiest.Strain() <= 1 {
 			if i > 0 {
-				p.Binds = before
+				p.BindingConstraint = before
 			}
-			return &p, Refusal{}
+			return &p, Rejection{}
 		}
 		before = busiest
 	}
-	return nil, Refusal{m, sizes[len(sizes)-1].brokers, before}
+	return nil, Rejection{m, sizes[len(sizes)-1].brokers, before}
 }
 
-// sized is a cluster of a size, whether it carries the demand or not.
-func (c *Catalogue) sized(m *Machine, v *Volume, s *size) Plan {
+// planWithSize returns the plan for a given cluster size, whether or not it meets the demand.
+func (c *Catalogue) planWithSize(m *Machine, v *Volume, s *candidateSize) Plan {
 	d := &s.demand
-	p := Plan{Machine: m, Disk: c.disk(m, v, d, s.brokers), Brokers: s.brokers, Partitions: d.Partitions, Members: d.MembersOf(d.Partitions)}
-	b := p.Broker()
-	p.Uses = d.Uses(&b, s.brokers)
-	p.Binds = Busiest(p.Uses)
-	p.Cost = c.cost(&p, d)
+	p := Plan{Machine: m, Disk: c.chooseDisk(m, v, d, s.brokers), Brokers: s.brokers, Partitions: d.Partitions, ConsumersPerGroup: d.ConsumersForPartitions(d.Partitions)}
+	b := p.BrokerCapacity()
+	p.Usages = d.Usages(&b, s.brokers)
+	p.BindingConstraint = MostStrained(p.Usages)
+	p.Cost = c.monthlyCost(&p, d)
 	return p
 }
 
-// Larger is a plan with the next larger number of brokers.
-func (c *Catalogue) Larger(p *Plan, d *Demand) Plan {
-	s := size{d.next(p.Brokers), *d}
-	s.demand.Partitions = d.PartitionsOn(s.brokers)
-	larger := c.sized(p.Machine, p.Disk.Volume, &s)
-	larger.Binds = p.Binds
+// NextLargerPlan returns plan p with the next larger balanced number of brokers.
+func (c *Catalogue) NextLargerPlan(p *Plan, d *Demand) Plan {
+	s := candidateSize{d.nextBalancedSize(p.Brokers), *d}
+	s.demand.Partitions = d.PartitionCountFor(s.brokers)
+	larger := c.planWithSize(p.Machine, p.Disk.Volume, &s)
+	larger.BindingConstraint = p.BindingConstraint
 	return larger
 }
 
-// uses are those of n brokers like a plan's, each with the disk that it then takes.
-func (c *Catalogue) uses(p *Plan, d *Demand, n int) []Use {
-	b := p.Machine.broker(c.disk(p.Machine, p.Disk.Volume, d, n))
-	return d.Uses(&b, n)
+// usagesWithBrokers returns the resource usage of plan p if it had n brokers, with their disks
+// resized to match.
+func (c *Catalogue) usagesWithBrokers(p *Plan, d *Demand, n int) []Usage {
+	b := p.Machine.capacityWith(c.chooseDisk(p.Machine, p.Disk.Volume, d, n))
+	return d.Usages(&b, n)
 }
 
-// disk is what each of n brokers gets: its machine's own disks, or a volume as large and as
-// fast as it takes, as far as there are such volumes.
-func (c *Catalogue) disk(m *Machine, v *Volume, d *Demand, n int) Disk {
+// chooseDisk returns the disk for each of n brokers: the instance's local disks, or a volume with
+// the size and throughput that the demand needs, within the limits of the volume type.
+func (c *Catalogue) chooseDisk(m *Machine, v *Volume, d *Demand, n int) Disk {
 	if v == nil {
-		return Disk{Size: m.Disk, Throughput: m.DiskWrite}
+		return Disk{Size: m.LocalDiskSize, Throughput: m.DiskWrite}
 	}
 	const step = 10 * unit.GiB
-	needed, _ := d.space(n)
-	size := unit.Bytes(math.Ceil(needed/DiskSpace.most(Whole)/float64(step))) * step
-	disk := Disk{Volume: v, Size: min(size, v.Largest)}
-	most := min(m.Link, v.sustained(disk.Size))
-	b := m.broker(Disk{Volume: v, Size: disk.Size, Throughput: most})
-	for _, u := range d.Uses(&b, n) {
+	needed, _ := d.diskUsage(n)
+	size := unit.Bytes(math.Ceil(needed/DiskSpace.maxUtilization(Healthy)/float64(step))) * step
+	disk := Disk{Volume: v, Size: min(size, v.MaxSize)}
+	maxThroughput := min(m.VolumeBandwidth, v.maxSustainedThroughput(disk.Size))
+	b := m.capacityWith(Disk{Volume: v, Size: disk.Size, Throughput: maxThroughput})
+	for _, u := range d.Usages(&b, n) {
 		if u.Resource == DiskThroughput {
-			disk.Throughput = max(disk.Throughput, unit.ByteRate(u.Load/u.Most))
+			disk.Throughput = max(disk.Throughput, unit.ByteRate(u.Load/u.MaxUtilization))
 		}
 	}
 	const mib = unit.ByteRate(unit.MiB)
-	disk.Throughput = min(max(unit.ByteRate(math.Ceil(float64(disk.Throughput/mib)))*mib, min(v.Throughput, most)), v.sustained(disk.Size))
+	disk.Throughput = min(max(unit.ByteRate(math.Ceil(float64(disk.Throughput/mib)))*mib, min(v.Throughput, maxThroughput)), v.maxSustainedThroughput(disk.Size))
 	return disk
 }

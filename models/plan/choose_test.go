@@ -6,90 +6,91 @@ import (
 	"time"
 )
 
-// asked is a load of which much is known: 200 MB/s for two groups, kept for three days.
-func asked() *Demand {
-	d := &Demand{Copies: 3, Groups: 2, Record: 1024, Member: 10 * mb, Away: 10 * time.Minute, Level: 30 * time.Minute, Refill: day, Zones: 3, Survives: ZoneLost}
-	d.Fill(Load{Peak: 200 * mb, Swing: 1, Retention: 3 * day})
+// typicalDemand returns a demand of 200 MB/s with two consumer groups and three days of retention.
+func typicalDemand() *Demand {
+	d := &Demand{ReplicationFactor: 3, Groups: 2, RecordSize: 1024, ConsumerThroughput: 10 * mbPerSecond, ConsumerOutage: 10 * time.Minute, CatchUpTime: 30 * time.Minute, RereplicationTime: day, Zones: 3, ToleratedFailure: ZoneLost}
+	d.SetLoad(DailyLoad{Peak: 200 * mbPerSecond, PeakToTrough: 1, Retention: 3 * day})
 	return d
 }
 
-// TestAPlanHolds: nothing of it is above what a plan may take, one broker in each zone less
-// is too few, and no other machine is cheaper by more than a percent.
-func TestAPlanHolds(t *testing.T) {
+// TestPlansAreSufficientAndMinimal checks that no resource exceeds its allowed utilization, that no
+// smaller cluster suffices, and that no other instance type is more than 1 % cheaper than the best
+// plan.
+func TestPlansAreSufficientAndMinimal(t *testing.T) {
 	t.Parallel()
-	c, d := AWS(), asked()
-	plans, refused := Choose(c, d)
-	if len(plans)+len(refused) != len(c.Machines) {
-		t.Errorf("%d machines have a plan and %d none, of %d", len(plans), len(refused), len(c.Machines))
+	c, d := AWSCatalogue(), typicalDemand()
+	plans, rejected := ChoosePlans(c, d)
+	if len(plans)+len(rejected) != len(c.Machines) {
+		t.Errorf("%d machines have a plan and %d none, of %d", len(plans), len(rejected), len(c.Machines))
 	}
 	for i := range plans {
 		p := &plans[i]
-		if strain := Busiest(p.Uses).Strain(); strain > 1 {
+		if strain := MostStrained(p.Usages).Strain(); strain > 1 {
 			t.Errorf("%s: %.3f of what it may take", p.Machine.Name, strain)
 		}
-		for n := d.next(2); n < p.Brokers; n = d.next(n) {
-			if fewer := Busiest(c.uses(p, d, n)); fewer.Strain() <= 1 {
+		for n := d.nextBalancedSize(2); n < p.Brokers; n = d.nextBalancedSize(n) {
+			if fewer := MostStrained(c.usagesWithBrokers(p, d, n)); fewer.Strain() <= 1 {
 				t.Errorf("%s: %d brokers would do, not %d", p.Machine.Name, n, p.Brokers)
 			}
 		}
-		if p.Cost.Total() < plans[0].Cost.Total()/Alike {
+		if p.Cost.Total() < plans[0].Cost.Total()/PriceTolerance {
 			t.Errorf("%s costs %.0f, and the first %.0f", p.Machine.Name, p.Cost.Total(), plans[0].Cost.Total())
 		}
-		if p.Partitions%p.Brokers != 0 || p.Partitions < p.Members {
-			t.Errorf("%s: %d partitions on %d brokers for %d members", p.Machine.Name, p.Partitions, p.Brokers, p.Members)
+		if p.Partitions%p.Brokers != 0 || p.Partitions < p.ConsumersPerGroup {
+			t.Errorf("%s: %d partitions on %d brokers for %d members", p.Machine.Name, p.Partitions, p.Brokers, p.ConsumersPerGroup)
 		}
 	}
-	for _, r := range refused {
-		if r.Use.Strain() <= 1 {
-			t.Errorf("%s is refused for %v, which fits", r.Machine.Name, r.Use.Resource)
+	for _, r := range rejected {
+		if r.Bottleneck.Strain() <= 1 {
+			t.Errorf("%s is refused for %v, which fits", r.Machine.Name, r.Bottleneck.Resource)
 		}
 	}
 }
 
-// TestAllBrokersLead: Kafka's own placement leaves two thirds of nine brokers in three zones
-// without a leader.
-func TestAllBrokersLead(t *testing.T) {
+// TestClusterSizesLetAllBrokersLead checks that unbalanced sizes are skipped. For example, Kafka's
+// default placement leaves six of nine brokers in three zones without any leader.
+func TestClusterSizesLetAllBrokersLead(t *testing.T) {
 	t.Parallel()
 	for zones, want := range map[int][]int{1: {1, 2, 3, 4}, 2: {2, 6, 10}, 3: {3, 6, 12, 15, 21}} {
 		d, n := Demand{Zones: zones}, 0
 		for _, next := range want {
-			if n = d.next(n); n != next {
+			if n = d.nextBalancedSize(n); n != next {
 				t.Errorf("%d zones: %d brokers, want %d", zones, n, next)
 			}
 		}
 	}
 }
 
-// TestMoreIsNeverCheaper: a higher load, more groups or more to survive take at least as much,
-// but for the percent that fewer brokers are worth.
-func TestMoreIsNeverCheaper(t *testing.T) {
+// TestHigherDemandIsNeverCheaper checks that more load, more groups or a larger tolerated failure
+// never lower the cost by more than PriceTolerance.
+func TestHigherDemandIsNeverCheaper(t *testing.T) {
 	t.Parallel()
-	c := AWS()
+	c := AWSCatalogue()
 	price := func(change func(*Demand)) float64 {
-		d := asked()
+		d := typicalDemand()
 		change(d)
-		plans, _ := Choose(c, d)
+		plans, _ := ChoosePlans(c, d)
 		return plans[0].Cost.Total()
 	}
 	usual := price(func(*Demand) {})
 	for name, change := range map[string]func(*Demand){
-		"twice the load": func(d *Demand) { *d = d.Times(2) },
+		"twice the load": func(d *Demand) { *d = d.Scaled(2) },
 		"another group":  func(d *Demand) { d.Groups++ },
-		"another copy":   func(d *Demand) { d.Copies++ },
+		"another copy":   func(d *Demand) { d.ReplicationFactor++ },
 	} {
-		if got := price(change); got < usual/Alike {
+		if got := price(change); got < usual/PriceTolerance {
 			t.Errorf("%s costs %.0f, and without it %.0f", name, got, usual)
 		}
 	}
-	if less := price(func(d *Demand) { d.Survives = Whole }); less > usual*Alike {
+	if less := price(func(d *Demand) { d.ToleratedFailure = Healthy }); less > usual*PriceTolerance {
 		t.Errorf("to survive nothing costs %.0f, and a zone's loss %.0f", less, usual)
 	}
 }
 
-// BenchmarkAnswerOfFiftyMachines is what people wait for before they read anything. The
-// highest of three loads has the most partitions to think of.
-func BenchmarkAnswerOfFiftyMachines(b *testing.B) {
-	c := AWS()
+// BenchmarkRecommendWithFiftyInstanceTypes measures the time that users wait before the first
+// output. The highest of the three loads has the most partition counts to evaluate.
+func BenchmarkRecommendWithFiftyInstanceTypes(b *testing.B) {
+	c := AWSCatalogue()
 	for i := 0; len(c.Machines) < 50; i++ {
 		m := c.Machines[i]
 		m.Name = fmt.Sprintf("%s-%d", m.Name, i)
@@ -97,9 +98,9 @@ func BenchmarkAnswerOfFiftyMachines(b *testing.B) {
 	}
 	for _, times := range []float64{1, 50, 2500} {
 		b.Run(fmt.Sprintf("%.0fMBps", 200*times), func(b *testing.B) {
-			q := &Question{Demand: asked().Times(times), Low: 0.5, High: 1, Growth: 0.05}
+			q := &Request{Demand: typicalDemand().Scaled(times), LowFactor: 0.5, HighFactor: 1, MonthlyGrowth: 0.05}
 			for b.Loop() {
-				c.Answer(q)
+				c.Recommend(q)
 			}
 		})
 	}

@@ -3,25 +3,26 @@ package plan
 import "github.com/kafkasim/kafkasim/sim/unit"
 
 const (
-	monthHours   = 30 * 24
-	monthSeconds = monthHours * 3600
-	controllers  = 3
+	hoursPerMonth   = 30 * 24
+	secondsPerMonth = hoursPerMonth * 3600
+	controllerCount = 3
 )
 
-// A Line is one line of a bill.
-type Line struct {
-	What  string  `json:"what"`
-	Price float64 `json:"price"` // a month of 30 days, in the catalogue's currency
+// A CostLine is one item of a monthly bill.
+type CostLine struct {
+	Item  string  `json:"what"`
+	Price float64 `json:"price"` // price per 30-day month, in the catalogue's currency
 }
 
-// A Cost is what a cluster costs in a month of 30 days.
+// A Cost is the itemized cost of a cluster for a 30-day month.
 type Cost struct {
-	Lines []Line `json:"lines"`
-	// Nearest is what reading from the nearest replica saves of it (client.rack, KIP-392).
-	Nearest float64 `json:"nearest"`
+	Lines []CostLine `json:"lines"`
+	// FollowerFetchSavings is the amount saved if consumers fetch from the nearest replica
+	// (client.rack, KIP-392).
+	FollowerFetchSavings float64 `json:"nearest"`
 }
 
-// Total is the sum.
+// Total returns the sum of all cost lines.
 func (c *Cost) Total() float64 {
 	sum := 0.0
 	for _, l := range c.Lines {
@@ -30,71 +31,71 @@ func (c *Cost) Total() float64 {
 	return sum
 }
 
-// Of is the price of a line; 0: there is none.
-func (c *Cost) Of(what string) float64 {
+// PriceOf returns the price of the named cost line, or 0 if there is no such line.
+func (c *Cost) PriceOf(item string) float64 {
 	for _, l := range c.Lines {
-		if l.What == what {
+		if l.Item == item {
 			return l.Price
 		}
 	}
 	return 0
 }
 
-// Line names of a bill.
+// The names of the cost lines.
 const (
-	CostBrokers     = "brokers"
-	CostVolumes     = "volumes"
-	CostObjects     = "object storage"
-	CostControllers = "controllers"
-	CostZones       = "transfer between zones"
-	CostConsumers   = "consumers"
+	CostBrokers       = "brokers"
+	CostVolumes       = "volumes"
+	CostObjectStorage = "object storage"
+	CostControllers   = "controllers"
+	CostZoneTransfer  = "transfer between zones"
+	CostConsumers     = "consumers"
 )
 
-func (c *Catalogue) cost(p *Plan, d *Demand) Cost {
+func (c *Catalogue) monthlyCost(p *Plan, d *Demand) Cost {
 	n := float64(p.Brokers)
-	lines := []Line{{CostBrokers, n * p.Machine.PricePerHour * monthHours}}
+	lines := []CostLine{{CostBrokers, n * p.Machine.PricePerHour * hoursPerMonth}}
 	if v := p.Disk.Volume; v != nil {
-		each := float64(p.Disk.Size)/float64(unit.GiB)*v.Price +
+		each := float64(p.Disk.Size)/float64(unit.GiB)*v.PricePerGiBMonth +
 			max(0, float64(p.Disk.Throughput-v.Throughput))/float64(unit.MiB)*v.PricePerMiB
-		lines = append(lines, Line{CostVolumes, n * each})
+		lines = append(lines, CostLine{CostVolumes, n * each})
 	}
-	if d.Stored > 0 {
-		lines = append(lines, Line{CostObjects, float64(d.Stored) / float64(unit.GiB) * c.ObjectStorage})
+	if d.TieredBytes > 0 {
+		lines = append(lines, CostLine{CostObjectStorage, float64(d.TieredBytes) / float64(unit.GiB) * c.ObjectStoragePrice})
 	}
-	zones := c.transfer(d, false)
-	small, share := &c.small, 1.0
+	zones := c.zoneTransferCost(d, false)
+	small, share := &c.cheapestMachine, 1.0
 	if d.Autoscaled {
-		share = d.Mean
+		share = d.MeanToPeakRatio
 	}
 	lines = append(lines,
-		Line{CostControllers, controllers * small.PricePerHour * monthHours},
-		Line{CostZones, zones},
-		Line{CostConsumers, float64(p.Members) * d.Groups * share * c.MemberHour() * monthHours},
+		CostLine{CostControllers, controllerCount * small.PricePerHour * hoursPerMonth},
+		CostLine{CostZoneTransfer, zones},
+		CostLine{CostConsumers, float64(p.ConsumersPerGroup) * d.Groups * share * c.ConsumerHourlyPrice() * hoursPerMonth},
 	)
-	return Cost{lines, zones - c.transfer(d, true)}
+	return Cost{lines, zones - c.zoneTransferCost(d, true)}
 }
 
-// transfer is what a month of it between zones costs.
-func (c *Catalogue) transfer(d *Demand, nearest bool) float64 {
-	return float64(d.BetweenZones(nearest)) * monthSeconds / float64(unit.GiB) * c.ZoneTransfer
+// zoneTransferCost returns the monthly cost of cross-zone traffic.
+func (c *Catalogue) zoneTransferCost(d *Demand, fetchFromFollower bool) float64 {
+	return float64(d.CrossZoneTraffic(fetchFromFollower)) * secondsPerMonth / float64(unit.GiB) * c.ZoneTransferPrice
 }
 
-// BetweenZones is what goes from zone to zone, on average over the day. Producers and
-// groups find their leader in their own zone once in Z times; a follower is in another zone
-// than its leader unless there are more copies than zones. With client.rack groups read
-// from the nearest replica, which costs nothing where there is one in each zone.
-func (d *Demand) BetweenZones(nearest bool) unit.ByteRate {
+// CrossZoneTraffic returns the traffic between zones, averaged over the day. With Z zones, a client
+// is in the same zone as its leader 1/Z of the time. A follower is in a different zone from its
+// leader unless there are more replicas than zones. With client.rack, consumers fetch from the
+// nearest replica, which is free if every zone has one.
+func (d *Demand) CrossZoneTraffic(fetchFromFollower bool) unit.ByteRate {
 	if d.Zones < 2 {
 		return 0
 	}
 	z := float64(d.Zones)
-	away, copies := 1-1/z, d.Copies-1
-	if d.Copies > z {
-		copies = d.Copies * away
+	remoteFraction, replication := 1-1/z, d.ReplicationFactor-1
+	if d.ReplicationFactor > z {
+		replication = d.ReplicationFactor * remoteFraction
 	}
-	reads := d.Groups * away
-	if nearest {
-		reads = d.Groups * max(0, 1-d.Copies/z)
+	reads := d.Groups * remoteFraction
+	if fetchFromFollower {
+		reads = d.Groups * max(0, 1-d.ReplicationFactor/z)
 	}
-	return unit.ByteRate(float64(d.In) * d.Mean * (away + copies + reads))
+	return unit.ByteRate(float64(d.PeakIngress) * d.MeanToPeakRatio * (remoteFraction + replication + reads))
 }

@@ -21,13 +21,13 @@ producers: [{name: p, topic: t, rate: 50 MB/s, record_size: 10 KB}]
 			t.Fatal(problems)
 		}
 		var d Demand
-		if err := d.FillFrom(spec); err != nil {
+		if err := d.SetLoadFromScenario(spec); err != nil {
 			t.Fatal(err)
 		}
-		bytes, _ := d.space(3)
+		bytes, _ := d.diskUsage(3)
 		return bytes
 	}
-	if more := space("60000") - space("0"); math.Abs(more-3e9) > 10 { // rounding to whole bytes
+	if more := space("60000") - space("0"); math.Abs(more-3e9) > 10 { // the tolerance allows for rounding to whole bytes
 		t.Errorf("the delay adds %g bytes, want 3e9", more)
 	}
 }

@@ -1,6 +1,6 @@
-// Package plan is the arithmetic of capacity: what a load asks of each resource of a
-// broker, with everything there and with something lost; how many brokers of which machine
-// carry it; and what they cost. Nothing is simulated here.
+// Package plan does capacity planning by arithmetic, without simulation. It computes the load on
+// each resource of a broker in healthy and degraded clusters, the number of brokers of each
+// instance type that the load needs, and their cost.
 package plan
 
 import (
@@ -12,75 +12,77 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Demand is what a cluster has to carry.
+// A Demand is the load that a cluster must handle and the failures that it must tolerate.
 type Demand struct {
-	In     unit.ByteRate // from all producers at the peak, as they send it
-	Mean   float64       // of the day, as a share of In
-	Copies float64       // of a byte, over all topics: the replication factor
-	Fewest int           // brokers: as many as a topic has copies; 0: Copies says it
-	Groups float64       // that read a byte, over all topics
-	// Kept is how much is kept at once, one copy of it.
-	Kept unit.Bytes
-	// Deleted is how much has been deleted but still occupies the disks at the peak (file.delete.delay.ms), per replica.
-	Deleted unit.Bytes
-	// Stored is how much lies in object storage: all but the newest segments, each once.
-	Stored unit.Bytes
-	// Partitions are given, or 0 to be chosen.
-	Partitions int
-	Record     unit.Bytes    // mean size
-	Member     unit.ByteRate // what one consumer processes
-	// Away is how long consumers may all be away, and Level how long they then take at most
-	// until they are level again.
-	Away, Level time.Duration
-	// Autoscaled groups have as many members as the hour needs.
+	PeakIngress       unit.ByteRate // peak rate from all producers, after compression
+	MeanToPeakRatio   float64       // daily mean rate divided by PeakIngress
+	ReplicationFactor float64       // averaged over all topics, weighted by traffic
+	MinBrokers        int           // highest replication factor of any topic; 0 to use ReplicationFactor
+	Groups            float64       // number of groups that read each byte, averaged over all topics
+	// RetainedBytes is the most data retained at any time, before replication.
+	RetainedBytes unit.Bytes
+	// PendingDeleteBytes is the data that has been deleted but still occupies the disks at the peak
+	// (file.delete.delay.ms), per replica.
+	PendingDeleteBytes unit.Bytes
+	// TieredBytes is the data in object storage: one copy of all but the newest segments.
+	TieredBytes unit.Bytes
+	// Partitions is the partition count, or 0 to let the plan choose it.
+	Partitions         int
+	RecordSize         unit.Bytes    // mean size of a record
+	ConsumerThroughput unit.ByteRate // rate at which one consumer processes data
+	// ConsumerOutage is how long all consumers may be down, and CatchUpTime is the longest that
+	// they may then take to catch up.
+	ConsumerOutage, CatchUpTime time.Duration
+	// Autoscaled is set if the consumer groups scale with the current load.
 	Autoscaled bool
-	// Refill is how long a lost disk may take to be copied back.
-	Refill time.Duration
-	// Most is the share of network, disks and processors that may be in use at the peak while
-	// everything is there; 0: as always.
-	Most     float64
-	Zones    int
-	Survives State // BrokerLost, ZoneLost, or Whole for nothing
+	// RereplicationTime is the longest that re-replicating a lost disk may take.
+	RereplicationTime time.Duration
+	// MaxUtilization is the highest allowed peak utilization of network, disk and CPU in a healthy
+	// cluster. If it is 0, the default limits apply.
+	MaxUtilization   float64
+	Zones            int
+	ToleratedFailure ClusterState // BrokerLost, ZoneLost, or Healthy to tolerate no failure
 }
 
-// Times is the demand that is f times as high.
-func (d Demand) Times(f float64) Demand {
-	d.In *= unit.ByteRate(f)
-	d.Kept = unit.Bytes(float64(d.Kept) * f)
-	d.Deleted = unit.Bytes(float64(d.Deleted) * f)
-	d.Stored = unit.Bytes(float64(d.Stored) * f)
+// Scaled returns the demand with its traffic and data sizes multiplied by f.
+func (d Demand) Scaled(f float64) Demand {
+	d.PeakIngress *= unit.ByteRate(f)
+	d.RetainedBytes = unit.Bytes(float64(d.RetainedBytes) * f)
+	d.PendingDeleteBytes = unit.Bytes(float64(d.PendingDeleteBytes) * f)
+	d.TieredBytes = unit.Bytes(float64(d.TieredBytes) * f)
 	return d
 }
 
-// Within takes from a cluster over how many racks it stands. One that stands in a single rack survives no loss of it.
-func (d *Demand) Within(c *scenario.Cluster) {
+// SetZonesFrom sets the zone count to the number of racks in a cluster. A cluster in a single rack
+// cannot tolerate the loss of a zone, so the tolerated failure is then reduced to one broker.
+func (d *Demand) SetZonesFrom(c *scenario.Cluster) {
 	var racks []string
 	for i := range c.Brokers {
 		racks = append(racks, c.Brokers[i].Rack)
 	}
 	slices.Sort(racks)
 	d.Zones = len(slices.Compact(racks))
-	if d.Zones < 2 && d.Survives == ZoneLost {
-		d.Survives = BrokerLost
+	if d.Zones < 2 && d.ToleratedFailure == ZoneLost {
+		d.ToleratedFailure = BrokerLost
 	}
 }
 
-// A State is what a cluster is in when it has to carry the load.
-type State uint8
+// A ClusterState is a condition in which a cluster must handle its load.
+type ClusterState uint8
 
-// The states; each is harder than Whole in its own way.
+// The cluster states. Each one after Healthy adds a different kind of stress.
 const (
-	Whole State = iota
+	Healthy ClusterState = iota
 	BrokerLost
 	ZoneLost
-	CatchingUp // all consumers were away, and read what they have missed
-	Refilling  // a broker has lost its disk, and copies all of it back within Refill
+	CatchingUp    // all consumers were down and are reading their backlog
+	Rereplicating // a broker lost its disk and re-replicates it within RereplicationTime
 )
 
-// String says it as in "with a zone lost".
-func (s State) String() string {
+// String returns the state as a phrase, as in "with a zone lost".
+func (s ClusterState) String() string {
 	switch s {
-	case Whole:
+	case Healthy:
 		return "all there"
 	case BrokerLost:
 		return "a broker lost"
@@ -88,68 +90,69 @@ func (s State) String() string {
 		return "a zone lost"
 	case CatchingUp:
 		return "consumers catching up"
-	case Refilling:
+	case Rereplicating:
 		return "a disk re-replicated"
 	}
 	return ""
 }
 
-// states are those that a plan has to carry the peak in.
-func (d *Demand) states() []State {
-	all := []State{Whole}
-	if d.Survives != Whole {
+// requiredStates returns the states in which a plan must handle the peak load.
+func (d *Demand) requiredStates() []ClusterState {
+	all := []ClusterState{Healthy}
+	if d.ToleratedFailure != Healthy {
 		all = append(all, BrokerLost)
 	}
-	if d.Survives != Whole && d.Refill > 0 {
-		all = append(all, Refilling)
+	if d.ToleratedFailure != Healthy && d.RereplicationTime > 0 {
+		all = append(all, Rereplicating)
 	}
-	if d.Survives == ZoneLost {
+	if d.ToleratedFailure == ZoneLost {
 		all = append(all, ZoneLost)
 	}
-	if d.Groups > 0 && d.Away > 0 {
+	if d.Groups > 0 && d.ConsumerOutage > 0 {
 		all = append(all, CatchingUp)
 	}
 	return all
 }
 
-// A Traffic is what one broker moves in a second: the one that moves most, each way.
+// Traffic holds the byte rates of one broker. Each rate is that of the busiest broker in that
+// direction.
 type Traffic struct {
-	In, Out, Write unit.ByteRate
-	Read           unit.ByteRate // from its disks: what its memory no longer has
+	In, Out, DiskWrite unit.ByteRate
+	DiskRead           unit.ByteRate // reads that miss the page cache
 }
 
-// Traffic is that of each of n brokers that are left, at the peak. Who is lost takes his
-// copies along: the others write what they wrote before, and send what the lost leaders
-// sent, but to fewer followers:
+// Traffic returns the peak traffic of each surviving broker in a cluster of n brokers in state s.
+// The replicas on lost brokers are not recreated, so the survivors write as much as before. They
+// take over the lost leaders' outgoing traffic, but replicate to fewer followers:
 //
 //	in = write = W·R/n    out = W·(G + R·(1 − lost) − 1)/(n·(1 − lost))
 //
-// Source: AWS, "Best practices for right-sizing your Apache Kafka clusters" (2022),
-// equation 1, for lost = 0; for a lost share the same count over those who are left.
-func (d *Demand) Traffic(n int, s State) Traffic {
-	each, lost, reads := float64(d.In)/float64(n), d.lost(n, s), d.Groups
-	t := Traffic{In: unit.ByteRate(each * d.Copies)}
+// Source: AWS, "Best practices for right-sizing your Apache Kafka clusters" (2022), equation 1, for
+// lost = 0. For lost > 0 the same count is applied to the surviving brokers.
+func (d *Demand) Traffic(n int, s ClusterState) Traffic {
+	perBroker, lost, reads := float64(d.PeakIngress)/float64(n), d.fractionDown(n, s), d.Groups
+	t := Traffic{In: unit.ByteRate(perBroker * d.ReplicationFactor)}
 	if s == CatchingUp {
-		pace := max(d.pace(), float64(d.MembersOf(d.Partitions))*float64(d.Member)/float64(d.In)) // as fast as they can
-		reads *= pace
-		t.Read = unit.ByteRate(each * pace) // groups that read together read once
+		speedup := max(d.catchUpSpeedup(), float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress)) // consumers catch up at their full speed
+		reads *= speedup
+		t.DiskRead = unit.ByteRate(perBroker * speedup) // groups that catch up together share one disk read
 	}
-	if d.Stored > 0 { // the leader sends it there once
+	if d.TieredBytes > 0 { // the leader uploads each byte to object storage once
 		reads++
 	}
-	t.Out = unit.ByteRate(each * (reads + max(0, d.Copies*(1-lost)-1)) / (1 - lost))
-	if s == Refilling { // the one takes in what the others send
-		copied := float64(d.Kept) * d.Copies / float64(n) / d.Refill.Seconds()
-		t.In += unit.ByteRate(copied)
-		t.Read = unit.ByteRate(copied / float64(max(1, n-1)))
-		t.Out += t.Read
+	t.Out = unit.ByteRate(perBroker * (reads + max(0, d.ReplicationFactor*(1-lost)-1)) / (1 - lost))
+	if s == Rereplicating { // the empty broker receives what the other brokers send
+		rereplicationRate := float64(d.RetainedBytes) * d.ReplicationFactor / float64(n) / d.RereplicationTime.Seconds()
+		t.In += unit.ByteRate(rereplicationRate)
+		t.DiskRead = unit.ByteRate(rereplicationRate / float64(max(1, n-1)))
+		t.Out += t.DiskRead
 	}
-	t.Write = t.In
+	t.DiskWrite = t.In
 	return t
 }
 
-// lost is the share of n brokers that is away.
-func (d *Demand) lost(n int, s State) float64 {
+// fractionDown returns the fraction of n brokers that is down in state s.
+func (d *Demand) fractionDown(n int, s ClusterState) float64 {
 	switch s {
 	case BrokerLost:
 		if n > 1 {
@@ -159,40 +162,41 @@ func (d *Demand) lost(n int, s State) float64 {
 		if d.Zones > 1 {
 			return 1 / float64(d.Zones)
 		}
-	case Whole, CatchingUp, Refilling:
+	case Healthy, CatchingUp, Rereplicating:
 	}
 	return 0
 }
 
-// pace is how much faster than records come consumers have to be to make up for Away within
-// Level: 1 + away/level.
-func (d *Demand) pace() float64 {
-	if d.Away <= 0 || d.Level <= 0 {
+// catchUpSpeedup returns how many times faster than the ingress rate consumers must be to recover
+// from an outage in time: 1 + ConsumerOutage/CatchUpTime.
+func (d *Demand) catchUpSpeedup() float64 {
+	if d.ConsumerOutage <= 0 || d.CatchUpTime <= 0 {
 		return 1
 	}
-	return 1 + d.Away.Seconds()/d.Level.Seconds()
+	return 1 + d.ConsumerOutage.Seconds()/d.CatchUpTime.Seconds()
 }
 
-// Members is how many consumers a group needs at least to process so much a second, and to
-// make up for Away within Level. Fewer would keep up and never be level again.
-func (d *Demand) Members() int {
+// MinConsumers returns the number of consumers that a group needs to process the peak rate and to
+// recover from ConsumerOutage within CatchUpTime. Fewer consumers might keep pace but never clear
+// the backlog.
+func (d *Demand) MinConsumers() int {
 	if d.Groups == 0 {
 		return 0
 	}
-	return max(1, upTo(float64(d.In)*d.pace()/float64(d.Member)))
+	return max(1, ceilInt(float64(d.PeakIngress)*d.catchUpSpeedup()/float64(d.ConsumerThroughput)))
 }
 
-// MembersOf is the same for a topic of so many partitions: a partition has one reader, so that
-// whoever has most of them has to do as much with these. It is every partition's own where
-// there are too few.
-func (d *Demand) MembersOf(partitions int) int {
-	least := d.Members()
+// ConsumersForPartitions is like MinConsumers, but for a topic with the given number of partitions.
+// Each partition has one consumer, so the consumer with the most partitions must keep up with all
+// of them. If there are too few partitions, the result is one consumer per partition.
+func (d *Demand) ConsumersForPartitions(partitions int) int {
+	least := d.MinConsumers()
 	if least == 0 || partitions == 0 {
 		return least
 	}
-	each := math.Floor(float64(partitions)*float64(d.Member)/(float64(d.In)*d.pace()) + 1e-9)
-	return upTo(float64(partitions) / max(1, each))
+	partitionsPerConsumer := math.Floor(float64(partitions)*float64(d.ConsumerThroughput)/(float64(d.PeakIngress)*d.catchUpSpeedup()) + 1e-9)
+	return ceilInt(float64(partitions) / max(1, partitionsPerConsumer))
 }
 
-// upTo rounds up, but for what floating-point numbers add.
-func upTo(x float64) int { return int(math.Ceil(x - 1e-9)) }
+// ceilInt rounds x up to an integer, ignoring floating-point error.
+func ceilInt(x float64) int { return int(math.Ceil(x - 1e-9)) }

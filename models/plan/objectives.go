@@ -7,14 +7,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// gather is how long consumers that come back need at most until they read again: session
-// timeout and rebalance, a judgement.
-const gather = 2 * time.Minute
+// consumerRejoinTime is the longest that restarted consumers need before they read again. It is an
+// estimate of the session timeout plus a rebalance.
+const consumerRejoinTime = 2 * time.Minute
 
-// Heed asks of the arithmetic what objectives say of the lag after an outage of consumers and
-// of how much of a machine may be in use, where that is more than it was asked for. What else
-// they say only a simulation can tell.
-func (d *Demand) Heed(objectives []scenario.Objective) {
+// ApplyObjectives tightens the demand to meet the objectives on lag after a consumer outage and on
+// broker utilization. All other objectives can only be checked by simulation.
+func (d *Demand) ApplyObjectives(objectives []scenario.Objective) {
 	for i := range objectives {
 		o := &objectives[i]
 		if o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual || o.Value <= 0 || o.Aggregate == scenario.AggregateProbability {
@@ -23,14 +22,14 @@ func (d *Demand) Heed(objectives []scenario.Objective) {
 		limit := time.Duration(o.Value * float64(time.Second))
 		switch metric, _, _ := strings.Cut(o.Metric, "{"); metric {
 		case "lag.time":
-			if o.Aggregate == scenario.AggregateMax { // whoever is away lags as long
-				d.Away = min(d.Away, max(limit/2, limit-gather))
+			if o.Aggregate == scenario.AggregateMax { // lag is at least as long as the consumer outage
+				d.ConsumerOutage = min(d.ConsumerOutage, max(limit/2, limit-consumerRejoinTime))
 			}
 		case "lag.drain":
-			d.Level = min(d.Level, limit)
+			d.CatchUpTime = min(d.CatchUpTime, limit)
 		case "broker.utilization":
-			if most := o.Value / d.Mean; d.Most == 0 || most < d.Most { // it speaks of the whole day
-				d.Most = most
+			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization { // the objective applies to the daily mean, not the peak
+				d.MaxUtilization = most
 			}
 		}
 	}

@@ -10,19 +10,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Loaded says whether anything is written in a scenario.
-func Loaded(spec *scenario.Spec) bool {
+// HasTraffic reports whether any records are produced in a scenario.
+func HasTraffic(spec *scenario.Spec) bool {
 	for t := range spec.Topics {
-		if produced(spec, t) > 0 {
+		if peakIngress(spec, t) > 0 {
 			return true
 		}
 	}
 	return false
 }
 
-// Blanks are changes that make nothing of the rates that `init --from-cluster` leaves to be filled in.
-func Blanks(source string) []scenario.Override {
-	root, problems := yamltree.Read([]byte(plain(source)), false)
+// ZeroRateOverrides returns overrides that set to 0 the placeholder rates that `init
+// --from-cluster` leaves to be filled in.
+func ZeroRateOverrides(source string) []scenario.Override {
+	root, problems := yamltree.Read([]byte(normalizeText(source)), false)
 	if len(problems) > 0 || root.Get("producers") == nil {
 		return nil
 	}
@@ -35,32 +36,33 @@ func Blanks(source string) []scenario.Override {
 	return changes
 }
 
-// Rates are changes that give a scenario in which nothing is written a load: to its producers, or where it has none to
-// new ones, so much together, each by the partitions of its topic. total is what brokers receive, after compression.
-func Rates(spec *scenario.Spec, total unit.ByteRate, record unit.Bytes) []scenario.Override {
-	writers, partitions := make([]string, len(spec.Topics)), 0
+// RateOverrides returns overrides that add traffic to a scenario that has none. They divide total
+// among the scenario's producers, or among new producers if it has none, in proportion to the
+// partition counts of their topics. total is the rate that brokers receive, after compression.
+func RateOverrides(spec *scenario.Spec, total unit.ByteRate, record unit.Bytes) []scenario.Override {
+	producerNames, partitions := make([]string, len(spec.Topics)), 0
 	ratios := slices.Repeat([]float64{1}, len(spec.Topics))
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		writers[p.Topic], ratios[p.Topic] = p.Name, p.Config.CompressionRatio
+		producerNames[p.Topic], ratios[p.Topic] = p.Name, p.Config.CompressionRatio
 	}
 	if len(spec.Producers) == 0 {
 		for t := range spec.Topics {
-			writers[t] = spec.Topics[t].Name
+			producerNames[t] = spec.Topics[t].Name
 		}
 	}
-	for t, name := range writers {
+	for t, name := range producerNames {
 		if name != "" {
 			partitions += spec.Topics[t].Partitions
 		}
 	}
 	var changes []scenario.Override
 	var list []string
-	for t, name := range writers {
+	for t, name := range producerNames {
 		if name == "" {
 			continue
 		}
-		rate := written(float64(total)/1e6*float64(spec.Topics[t].Partitions)/float64(partitions)/ratios[t]) + " MB/s"
+		rate := formatDecimal(float64(total)/1e6*float64(spec.Topics[t].Partitions)/float64(partitions)/ratios[t]) + " MB/s"
 		if len(spec.Producers) > 0 {
 			changes = append(changes, scenario.Override{Path: "producers." + name + ".rate", Value: rate})
 			continue

@@ -8,77 +8,80 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// About is what a report says of the scenario beside the numbers: it is in the
-// JSON, so that the same report can be drawn from it later.
+// About holds the facts about a scenario that a report shows next to the results. It is stored in
+// the JSON result so that the same report can be rendered from that file later.
 type About struct {
 	Description string
-	Text        string   // the scenario as its author wrote it
-	Overrides   []string // PATH=VALUE, of values in Text
+	Text        string   // source text of the scenario file
+	Overrides   []string // PATH=VALUE overrides that were applied to Text
 	Duration    time.Duration
-	Warmup      time.Duration // left out of latency, lag and stall
-	Begins      string        // what the clock shows when the run begins, as table.Moment writes it; "" if no trace says so
-	RecordSize  float64       // the mean of records after compression, in bytes; 0 where producers differ
+	Warmup      time.Duration // initial period excluded from latency, lag and stall metrics
+	Begins      string        // wall-clock start of the run, formatted for display; "" unless a traffic trace sets it
+	RecordSize  float64       // mean record size after compression, in bytes; 0 if producers differ
 	Compression string        // the compression ratios that were applied, as a sentence; "" if nothing is compressed
-	Settings    string        // how many of Kafka's settings are from where; "" if no other file has any. Fixed pod counts follow
-	Faults      []Fault       // in the scenario's order
-	Random      []string      // faults that come at random, in words: "broker crash: each broker, at random"
-	Doubts      []string      // those warnings that say that the answer may be to another question: to other files, or to larger machines
+	Settings    string        // how many Kafka settings come from each imported file, followed by fixed pod counts; "" if there are neither
+	Faults      []Fault       // scheduled faults, in scenario order
+	Random      []string      // descriptions of random faults, such as "broker crash: each broker, at random"
+	Doubts      []string      // warnings that the result may not apply, for example because it assumes other files or larger machines
 }
 
-// FurtherWarnings are the warnings without the doubts, which stand in the first lines.
-func (s *Set) FurtherWarnings() []string {
+// OtherWarnings returns the warnings that are not in About.Doubts. Reports show those separately,
+// at the top.
+func (s *Set) OtherWarnings() []string {
 	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return slices.Contains(s.About.Doubts, w) })
 }
 
-// A Fault is one that the scenario brings at a known time, for the marks on time
-// lines.
+// A Fault is a fault that the scenario injects at a fixed time. Reports use it to mark time series
+// charts.
 type Fault struct {
 	At    time.Duration
-	Until time.Duration // NotHealed: the scenario says no end
-	Words string        // what it does, and to whom: "broker crash: leader of events-0"
+	Until time.Duration // end of the fault; NoEndTime if the scenario specifies none
+	Words string        // fault kind and target, such as "broker crash: leader of events-0"
 }
 
-// NotHealed is the end of a fault that lasts, or whose end depends on the run.
-const NotHealed time.Duration = -1
+// NoEndTime is the value of Fault.Until for a fault that is permanent or whose end depends on the
+// run.
+const NoEndTime time.Duration = -1
 
-// AboutSpec is what a report says of a scenario.
-func AboutSpec(spec *scenario.Spec) About {
+// NewAbout collects the facts about a scenario that a report shows.
+func NewAbout(spec *scenario.Spec) About {
 	a := About{
-		Description: spec.Description, Text: spec.Text, Duration: spec.Duration, Warmup: spec.Warmup, Begins: spec.Begins(), Doubts: spec.Doubts(),
-		RecordSize: recordSize(spec), Compression: spec.CompressionNote(),
+		Description: spec.Description, Text: spec.Text, Duration: spec.Duration, Warmup: spec.Warmup, Begins: spec.StartClockTime(), Doubts: spec.AmbiguityWarnings(),
+		RecordSize: commonRecordSize(spec), Compression: spec.CompressionNote(),
 	}
 	if len(spec.Files) > 0 {
-		if words, files := spec.Basis(); files {
-			a.Settings = words
+		if sources, usesFiles := spec.SummarizeSettingSources(); usesFiles {
+			a.Settings = sources
 		}
 	}
-	a.Settings = withPods(a.Settings, spec)
+	a.Settings = appendPodCounts(a.Settings, spec)
 	for _, o := range spec.Overrides {
 		a.Overrides = append(a.Overrides, o.String())
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		if f.Process != nil {
-			a.Random = append(a.Random, spec.FaultWords(f))
+			a.Random = append(a.Random, spec.DescribeFault(f))
 			continue
 		}
-		until := NotHealed
+		until := NoEndTime
 		if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart {
 			until = f.At + f.Duration
 		}
-		a.Faults = append(a.Faults, Fault{At: f.At, Until: until, Words: spec.FaultWords(f)})
+		a.Faults = append(a.Faults, Fault{At: f.At, Until: until, Words: spec.DescribeFault(f)})
 	}
 	return a
 }
 
-// withPods appends the sizes of the first few groups that run several consumers in each of a fixed
-// number of pods. The size of any other group is part of its autoscaler's decisions.
-func withPods(settings string, spec *scenario.Spec) string {
-	const most = 3
+// appendPodCounts appends to settings the sizes of the first few groups that have a fixed number of
+// pods with several consumers in each. Autoscaled groups are skipped because their sizes are
+// reported with the autoscaler's decisions.
+func appendPodCounts(settings string, spec *scenario.Spec) string {
+	const maxGroupsShown = 3
 	var sizes []string
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; g.Concurrency > 1 && g.Autoscaler == nil && len(sizes) < most {
-			sizes = append(sizes, g.Name+" runs "+g.Size(g.Pods()))
+		if g := &spec.Groups[i]; g.Concurrency > 1 && g.Autoscaler == nil && len(sizes) < maxGroupsShown {
+			sizes = append(sizes, g.Name+" runs "+g.FormatSize(g.InitialPods()))
 		}
 	}
 	if len(sizes) == 0 {
@@ -87,8 +90,9 @@ func withPods(settings string, spec *scenario.Spec) string {
 	return strings.TrimPrefix(settings+"; "+strings.Join(sizes, ", ")+"; consumer time counts pods", "; ")
 }
 
-// recordSize is the mean size of records as brokers receive them, if all producers have the same.
-func recordSize(spec *scenario.Spec) float64 {
+// commonRecordSize returns the mean record size in bytes after compression if it is the same for
+// all producers, and 0 otherwise.
+func commonRecordSize(spec *scenario.Spec) float64 {
 	size := func(p scenario.Producer) float64 { return float64(p.RecordSize.Mean) * p.Config.CompressionRatio }
 	if len(spec.Producers) == 0 || slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return size(p) != size(spec.Producers[0]) }) {
 		return 0

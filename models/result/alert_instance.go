@@ -9,11 +9,11 @@ import (
 // An AlertCause is the reason why an alert instance fired.
 type AlertCause string
 
-// The causes of a firing. All but the first three are false alarms.
+// The causes of an alert firing. All but the first three are false alarms.
 const (
 	CausedByFault      AlertCause = "fault"
-	PendingAfterFault  AlertCause = "still_pending"    // the fault made it pending, and the load ended first
-	ScenarioTrouble    AlertCause = "scenario_trouble" // real trouble that no injected fault caused
+	PendingAfterFault  AlertCause = "still_pending"    // the fault made the alert pending, but the load ended before it fired
+	ScenarioTrouble    AlertCause = "scenario_trouble" // a real problem that no injected fault caused
 	FiresWithoutFault  AlertCause = "fires_without_fault"
 	PendingBeforeFault AlertCause = "pending_before_fault"
 	NothingBroken      AlertCause = "nothing_broken"
@@ -28,7 +28,8 @@ type AlertInstance struct {
 	Name  string     `json:"name"`
 	Cause AlertCause `json:"cause"`
 	Runs  int        `json:"runs"`
-	// Trouble describes the problem of the run, as a clause, if Cause is ScenarioTrouble.
+	// Trouble describes the real problem in the run, as a clause. It is set only if Cause is
+	// ScenarioTrouble.
 	Trouble string `json:"trouble,omitempty"`
 }
 
@@ -37,10 +38,10 @@ func FalseAlarmCauses() []AlertCause {
 	return []AlertCause{FiresWithoutFault, PendingBeforeFault, NothingBroken}
 }
 
-// IsFalseAlarm reports whether neither a fault nor other trouble is the cause.
+// IsFalseAlarm reports whether the alert fired without a fault or another real problem.
 func (c AlertCause) IsFalseAlarm() bool { return slices.Contains(FalseAlarmCauses(), c) }
 
-// Reason explains a false alarm, as a clause.
+// Reason returns a clause that explains why a firing is a false alarm, or "" if it is not one.
 func (c AlertCause) Reason() string {
 	switch c {
 	case FiresWithoutFault:
@@ -54,13 +55,13 @@ func (c AlertCause) Reason() string {
 	return ""
 }
 
-// DescribeTrouble returns a predicate that names the trouble which the alert reported without an
-// injected fault, or "" if it reported none.
+// DescribeTrouble returns a phrase that names the real problems which the alert detected without
+// any injected fault, or "" if it detected none.
 func (a *Alert) DescribeTrouble() string {
-	const most = 3
+	const maxShown = 3
 	var troubles []string
 	for _, x := range a.Instances {
-		if x.Cause == ScenarioTrouble && len(troubles) < most && !slices.Contains(troubles, x.Trouble) {
+		if x.Cause == ScenarioTrouble && len(troubles) < maxShown && !slices.Contains(troubles, x.Trouble) {
 			troubles = append(troubles, x.Trouble)
 		}
 	}
@@ -70,7 +71,8 @@ func (a *Alert) DescribeTrouble() string {
 	return "fires without any injected fault, in a run where " + strings.Join(troubles, " and ")
 }
 
-// InstanceNames returns the distinct names of the instances with a cause, the most frequent first.
+// InstanceNames returns the distinct names of the alert instances that have the given cause, the
+// most frequent first.
 func (a *Alert) InstanceNames(cause AlertCause) (names []string) {
 	instances := slices.DeleteFunc(slices.Clone(a.Instances), func(x AlertInstance) bool { return x.Cause != cause })
 	slices.SortStableFunc(instances, func(x, y AlertInstance) int { return cmp.Compare(y.Runs, x.Runs) })
@@ -83,7 +85,7 @@ func (a *Alert) InstanceNames(cause AlertCause) (names []string) {
 	return names
 }
 
-// InstanceTitle is the rule's name followed by the name of an instance.
+// InstanceTitle returns the rule name followed by the given instance name in braces.
 func (a *Alert) InstanceTitle(name string) string {
 	if name == "" {
 		return a.Rule
@@ -91,9 +93,9 @@ func (a *Alert) InstanceTitle(name string) string {
 	return a.Rule + "{" + name + "}"
 }
 
-// addInstances returns the instances of earlier runs together with those of one more.
+// addInstances merges the alert instances of one more run into a copy of sum and returns the copy.
 func addInstances(sum, run []AlertInstance) []AlertInstance {
-	sum = slices.Clone(sum) // a Set that was already returned may share it
+	sum = slices.Clone(sum) // copy, because a Set returned earlier may share the slice
 	for _, x := range run {
 		if i := slices.IndexFunc(sum, func(y AlertInstance) bool { return y.Name == x.Name && y.Cause == x.Cause }); i >= 0 {
 			sum[i].Runs += x.Runs
@@ -104,7 +106,8 @@ func addInstances(sum, run []AlertInstance) []AlertInstance {
 	return sum
 }
 
-// DescribeUnknown lists the selectors that match no series, each with the most similar series.
+// DescribeUnknown lists the rule's selectors that match no series, each with the most similar
+// existing series.
 func (a *Alert) DescribeUnknown() string {
 	parts := make([]string, len(a.Unknown))
 	for i, selector := range a.Unknown {

@@ -5,16 +5,16 @@ import "strings"
 // An Approximation reports that a model is known to estimate some metrics only roughly in this
 // scenario, and why. The other metrics of the flow model are within the tolerances of docs/days.md.
 type Approximation struct {
-	Metrics    []string `json:"metrics"`              // without labels
-	Statistics []string `json:"statistics,omitempty"` // of distributions, as in "max"; none means all
+	Metrics    []string `json:"metrics"`              // metric names without labels
+	Statistics []string `json:"statistics,omitempty"` // affected statistics of a distribution, such as "max"; empty means all
 	Bias       Bias     `json:"bias,omitempty"`
-	Reason     string   `json:"reason"` // the condition and its cause, as sentences
+	Reason     string   `json:"reason"` // sentences that describe when and why the metrics are inaccurate
 }
 
 // Bias is the direction in which an approximate metric can be wrong.
 type Bias string
 
-// The directions of a bias.
+// The values of Bias.
 const (
 	TooHighOrLow Bias = ""
 	TooHigh      Bias = "high"

@@ -11,84 +11,88 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A Builder makes a Set of replications. It keeps a few numbers a metric and
-// replication, and of distributions sketches whose number is bounded.
+// A Builder aggregates replications into a Set. It stores a few numbers per metric and replication,
+// and a bounded number of sketches per distribution.
 type Builder struct {
-	header       Header
-	done         int
-	last         int // index of the replication added last
-	columns      []column
-	stakes       []stake
-	places       []int // in the order of names, of columns and then of what follows from stakes
-	series       []seriesColumn
-	fingerprints []uint64
-	warnings     warnings
-	decisions    []Decision // of the first replication
-	operator     []operator.Entry
-	alerts       alertSums
-	beforehand   []string // warnings of the scenario alone
+	header           Header
+	count            int
+	lastIndex        int // index of the most recently added replication
+	columns          []metricColumn
+	lossScopes       []lossScope
+	sortedIndex      []int // position in Set.Metrics of each column, then of each metric derived from lossScopes
+	series           []seriesColumn
+	fingerprints     []uint64
+	warnings         warningCollector
+	decisions        []Decision // autoscaler decisions of the first replication
+	operatorLog      []operator.Entry
+	alerts           alertAggregator
+	scenarioWarnings []string // warnings about the scenario itself, independent of any run
 }
 
-// A column is what a Builder keeps of one metric: one value a replication each.
-type column struct {
-	name        string
-	unit        string
-	kind        Kind
-	value       []float64 // count, gauge; of a ratio the quotient
-	numerator   []float64 // ratio; 0 where not observed
-	denominator []float64
-	spread      spread // distribution
-	unfinished  Unfinished
+// A metricColumn holds a Builder's data for one metric. Each slice has one value per replication.
+type metricColumn struct {
+	name         string
+	unit         string
+	kind         Kind
+	values       []float64 // the value of a count or gauge, or the quotient of a ratio
+	numerators   []float64 // used for ratios only; 0 if not observed
+	denominators []float64
+	distribution distributionStats // used for distributions only
+	unfinished   Unfinished
 }
 
-// A spread is what a Builder keeps of a distribution.
-type spread struct {
-	p50, p99, max, mean []float64
-	min                 []float64
-	sum, weight         []float64 // Σ value·weight and Σ weight; 0 where not observed
-	pool                pool
-	scale               float64 // a unit of the sketch is 1/scale base units
+// distributionStats holds a Builder's data for a distribution metric. Each slice has one value per
+// replication.
+type distributionStats struct {
+	p50, p99, max, mean        []float64
+	min                        []float64
+	weightedSums, totalWeights []float64 // Σ value·weight and Σ weight; 0 if not observed
+	sketches                   sketchPool
+	unitsPerBase               float64 // sketch units per base unit, such as 1e9 ns per second
 }
 
-// NewBuilder begins a Set. It panics if the grid is impossible.
+// NewBuilder returns a Builder for a Set with the given header. It panics if header.Grid is
+// invalid.
 func NewBuilder(header Header) *Builder {
 	if g := header.Grid; g.Count < 0 || g.Count > 0 && (g.Step <= 0 || g.Start < 0) {
 		panic(fmt.Sprintf("result: the grid %+v has no instants", g))
 	}
-	return &Builder{header: header, last: -1}
+	return &Builder{header: header, lastIndex: -1}
 }
 
-// Warn adds what the scenario alone gives reason to warn of.
-func (b *Builder) Warn(spec *scenario.Spec) { b.WarnOf(WarningsOf(spec)) }
+// AddScenarioWarnings adds the warnings that were raised when the scenario was parsed.
+func (b *Builder) AddScenarioWarnings(spec *scenario.Spec) { b.AddWarnings(ScenarioWarnings(spec)) }
 
-// WarnOf is Warn with the words themselves.
-func (b *Builder) WarnOf(words []string) { b.beforehand = append(b.beforehand, words...) }
+// AddWarnings adds warnings that concern the scenario itself rather than a particular run.
+func (b *Builder) AddWarnings(messages []string) {
+	b.scenarioWarnings = append(b.scenarioWarnings, messages...)
+}
 
-// WarningsOf are the words in which a result warns of a scenario.
-func WarningsOf(spec *scenario.Spec) []string {
-	var words []string
+// ScenarioWarnings returns the messages of a scenario's warnings.
+func ScenarioWarnings(spec *scenario.Spec) []string {
+	var messages []string
 	for i := range spec.Warnings {
-		words = append(words, spec.Warnings[i].Message)
+		messages = append(messages, spec.Warnings[i].Message)
 	}
-	return words
+	return messages
 }
 
-// Add takes the next replication; indices must grow. It returns an error, and
-// takes nothing, if records are not conserved, if a value is impossible for its
-// metric, or if the replication lists other observations than the first.
+// Add adds the next replication, whose index must be greater than the previous one's. It returns an
+// error and adds nothing if records are not conserved, if a value is invalid for its metric, or if
+// the replication's observations differ from those of the first replication.
 func (b *Builder) Add(r Replication) error {
-	if r.Index <= b.last {
-		return fmt.Errorf("replication %d was added after replication %d", r.Index, b.last)
+	if r.Index <= b.lastIndex {
+		return fmt.Errorf("replication %d was added after replication %d", r.Index, b.lastIndex)
 	}
-	if err := Conserved(r); err != nil {
+	if err := CheckConservation(r); err != nil {
 		return err
 	}
-	if b.done == 0 {
-		if err := b.begin(r); err != nil {
+	if b.count == 0 {
+		if err := b.initColumns(r); err != nil {
 			return err
 		}
 	}
-	if err := b.check(r); err != nil {
+	if err := b.validate(r); err != nil {
 		return err
 	}
 	for i := range r.Observations {
@@ -100,34 +104,34 @@ func (b *Builder) Add(r Replication) error {
 	b.fingerprints = append(b.fingerprints, r.Fingerprint)
 	b.warnings.add(r.Warnings)
 	b.alerts.add(r.Alerts)
-	b.last = r.Index
-	b.done++
+	b.lastIndex = r.Index
+	b.count++
 	return nil
 }
 
-// begin takes the names of the first replication.
-func (b *Builder) begin(r Replication) error {
+// initColumns creates a column for each observation and series of the first replication.
+func (b *Builder) initColumns(r Replication) error {
 	catalogue := map[string]scenario.Metric{}
 	for _, m := range scenario.Metrics() {
 		catalogue[m.Name] = m
 	}
-	columns := make([]column, 0, len(r.Observations))
+	columns := make([]metricColumn, 0, len(r.Observations))
 	index := make(map[string]int, len(r.Observations))
 	for i := range r.Observations {
 		name := r.Observations[i].Name
 		base, _ := SplitName(name)
 		metric, known := catalogue[base]
-		_, twice := index[name]
+		_, isDuplicate := index[name]
 		switch {
 		case !known:
 			return fmt.Errorf("replication %d observed %s, which is not in the catalogue of metrics", r.Index, name)
 		case isDerived(base):
 			return fmt.Errorf("replication %d observed %s, which follows from other metrics", r.Index, name)
-		case twice:
+		case isDuplicate:
 			return fmt.Errorf("replication %d observed %s twice", r.Index, name)
 		}
 		index[name] = i
-		columns = append(columns, newColumn(name, metric.Unit, metric.Kind))
+		columns = append(columns, newMetricColumn(name, metric.Unit, metric.Kind))
 	}
 	series := make([]seriesColumn, len(r.Series))
 	seenSeries := make(map[string]bool, len(r.Series))
@@ -139,45 +143,46 @@ func (b *Builder) begin(r Replication) error {
 		seenSeries[name] = true
 		series[i].name = name
 	}
-	b.columns, b.series, b.decisions, b.operator = columns, series, r.Decisions, r.Operator
-	b.stakes = stakes(columns, index)
+	b.columns, b.series, b.decisions, b.operatorLog = columns, series, r.Decisions, r.Operator
+	b.lossScopes = findLossScopes(columns, index)
 	names := make([]string, 0, len(columns)+len(columns)/4)
 	for i := range columns {
 		names = append(names, columns[i].name)
 	}
-	for i := range b.stakes {
-		b.stakes[i].first = len(names)
-		names = append(names, b.stakes[i].names()...)
+	for i := range b.lossScopes {
+		b.lossScopes[i].firstDerived = len(names)
+		names = append(names, b.lossScopes[i].derivedNames()...)
 	}
-	b.places = places(names)
+	b.sortedIndex = sortedPositions(names)
 	return nil
 }
 
-// places tells of each name where it stands when they are in order.
-func places(names []string) []int {
+// sortedPositions returns, for each name, the index that it would have if names were sorted.
+func sortedPositions(names []string) []int {
 	order := make([]int, len(names))
 	for i := range order {
 		order[i] = i
 	}
 	slices.SortFunc(order, func(x, y int) int { return strings.Compare(names[x], names[y]) })
-	at := make([]int, len(names))
-	for place, i := range order {
-		at[i] = place
+	positions := make([]int, len(names))
+	for position, i := range order {
+		positions[i] = position
 	}
-	return at
+	return positions
 }
 
-func newColumn(name, unit string, kind Kind) column {
-	c := column{name: name, unit: unit, kind: kind}
-	c.spread.scale = 1
+func newMetricColumn(name, unit string, kind Kind) metricColumn {
+	c := metricColumn{name: name, unit: unit, kind: kind}
+	c.distribution.unitsPerBase = 1
 	if unit == "s" {
-		c.spread.scale = 1e9 // sketches of times count nanoseconds
+		c.distribution.unitsPerBase = 1e9 // sketches store durations in nanoseconds
 	}
 	return c
 }
 
-// check returns an error if r does not fit what came before it.
-func (b *Builder) check(r Replication) error {
+// validate returns an error if r has invalid values, or if its observations and series do not match
+// those of the first replication.
+func (b *Builder) validate(r Replication) error {
 	if len(r.Observations) != len(b.columns) || len(r.Series) != len(b.series) {
 		return fmt.Errorf("replication %d has %d observations and %d series, the first had %d and %d",
 			r.Index, len(r.Observations), len(r.Series), len(b.columns), len(b.series))
@@ -187,7 +192,7 @@ func (b *Builder) check(r Replication) error {
 		if o.Name != b.columns[i].name {
 			return fmt.Errorf("replication %d observed %s where the first observed %s", r.Index, o.Name, b.columns[i].name)
 		}
-		if err := b.columns[i].possible(o); err != nil {
+		if err := b.columns[i].validate(o); err != nil {
 			return fmt.Errorf("replication %d: %w", r.Index, err)
 		}
 	}
@@ -206,8 +211,8 @@ func (b *Builder) check(r Replication) error {
 	return nil
 }
 
-// possible returns an error if an observation is not one of its metric.
-func (c *column) possible(o *Observation) error {
+// validate returns an error if the observed value is out of range for the column's kind of metric.
+func (c *metricColumn) validate(o *Observation) error {
 	if !o.Observed {
 		return nil
 	}
@@ -229,14 +234,14 @@ func (c *column) possible(o *Observation) error {
 	return nil
 }
 
-// add takes one replication's observation, which is possible.
-func (c *column) add(o *Observation) {
+// add appends one replication's observation, which must already be validated.
+func (c *metricColumn) add(o *Observation) {
 	if o.Unfinished {
 		c.unfinished.add(o.Elapsed)
 	}
 	switch c.kind {
 	case Count, Gauge:
-		c.value = append(c.value, valueOf(o))
+		c.values = append(c.values, valueOrNaN(o))
 	case Ratio:
 		numerator, denominator := o.Numerator, o.Denominator
 		if !o.Observed {
@@ -248,73 +253,75 @@ func (c *column) add(o *Observation) {
 		if !o.Observed {
 			s = nil
 		}
-		c.spread.add(s)
+		c.distribution.add(s)
 	}
 }
 
-// addRatio takes one replication's ratio; 0 of 0 is nothing to observe.
-func (c *column) addRatio(numerator, denominator float64) {
-	c.numerator = append(c.numerator, numerator)
-	c.denominator = append(c.denominator, denominator)
-	c.value = append(c.value, numerator/denominator)
+// addRatio appends one replication's ratio. 0/0 means that nothing was observed.
+func (c *metricColumn) addRatio(numerator, denominator float64) {
+	c.numerators = append(c.numerators, numerator)
+	c.denominators = append(c.denominators, denominator)
+	c.values = append(c.values, numerator/denominator)
 }
 
-func valueOf(o *Observation) float64 {
+func valueOrNaN(o *Observation) float64 {
 	if !o.Observed {
 		return math.NaN()
 	}
 	return o.Value
 }
 
-// add takes one replication's distribution; a nil or empty sketch is nothing to
-// observe.
-func (d *spread) add(s *stats.Sketch) {
+// add appends one replication's distribution. A nil or empty sketch means that nothing was
+// observed.
+func (d *distributionStats) add(s *stats.Sketch) {
 	p50, p99, low, high, mean := math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN()
 	if s.Count() > 0 {
 		quantiles := s.Quantiles([]float64{0.5, 0.99})
-		p50, p99 = quantiles[0]/d.scale, quantiles[1]/d.scale
-		low, high, mean = float64(s.Min())/d.scale, float64(s.Max())/d.scale, s.Mean()/d.scale
+		p50, p99 = quantiles[0]/d.unitsPerBase, quantiles[1]/d.unitsPerBase
+		low, high, mean = float64(s.Min())/d.unitsPerBase, float64(s.Max())/d.unitsPerBase, s.Mean()/d.unitsPerBase
 	}
 	d.p50, d.p99 = append(d.p50, p50), append(d.p99, p99)
 	d.min, d.max = append(d.min, low), append(d.max, high)
 	d.mean = append(d.mean, mean)
-	d.sum = append(d.sum, s.Sum()/d.scale)
-	d.weight = append(d.weight, float64(s.Count()))
-	d.pool.add(s)
+	d.weightedSums = append(d.weightedSums, s.Sum()/d.unitsPerBase)
+	d.totalWeights = append(d.totalWeights, float64(s.Count()))
+	d.sketches.add(s)
 }
 
-// An Each calls do for 0 … n−1, in any order, also several at a time, and returns when all
-// are done. Who sums up a large result may spread the work over processors.
-type Each func(n int, do func(i int))
+// A ForEachFunc calls do for each i in [0, n), in any order and possibly concurrently, and returns
+// when all calls are done. It lets callers spread the aggregation of a large result over several
+// cores.
+type ForEachFunc func(n int, do func(i int))
 
-// InTurn is an Each without any help.
-func InTurn(n int, do func(i int)) {
+// Sequential is a ForEachFunc that makes the calls in order on the calling goroutine.
+func Sequential(n int, do func(i int)) {
 	for i := range n {
 		do(i)
 	}
 }
 
-// inParts calls do for parts of 0 … n−1 that are large enough to be worth a call.
-func (each Each) inParts(n int, do func(from, to int)) {
-	const size = 512
-	each((n+size-1)/size, func(part int) { do(part*size, min((part+1)*size, n)) })
+// inChunks splits [0, n) into ranges that are large enough to be worth a separate task, and calls
+// do for each range.
+func (forEach ForEachFunc) inChunks(n int, do func(from, to int)) {
+	const chunkSize = 512
+	forEach((n+chunkSize-1)/chunkSize, func(chunk int) { do(chunk*chunkSize, min((chunk+1)*chunkSize, n)) })
 }
 
-// Set returns the Set of everything added so far, without verdicts. The Builder
-// may go on afterwards.
-func (b *Builder) Set() *Set { return b.SetBy(InTurn) }
+// Set returns the aggregate of all replications added so far, without objective verdicts. More
+// replications may be added afterwards.
+func (b *Builder) Set() *Set { return b.SetWith(Sequential) }
 
-// SetBy is Set with the work spread by each, on which the result does not depend.
-func (b *Builder) SetBy(each Each) *Set {
-	s := &Set{Header: b.header, Replications: b.done, Warnings: slices.Concat(b.beforehand, b.warnings.list(b.done)), Decisions: b.decisions, Operator: b.operator}
-	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !IsOverload(w) }))
-	s.Metrics = b.metrics(each)
-	s.Ledger, s.Alerts = ledger(s), b.alerts.list()
+// SetWith is like Set but distributes the work with forEach. The result does not depend on forEach.
+func (b *Builder) SetWith(forEach ForEachFunc) *Set {
+	s := &Set{Header: b.header, Replications: b.count, Warnings: slices.Concat(b.scenarioWarnings, b.warnings.list(b.count)), Decisions: b.decisions, Operator: b.operatorLog}
+	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !IsOverloadWarning(w) }))
+	s.Metrics = b.buildMetrics(forEach)
+	s.Ledger, s.Alerts = ledgerEntries(s), b.alerts.list()
 	if len(b.series) > 0 {
 		s.Series = make([]SeriesSummary, len(b.series))
-		s.Grid.Count = len(b.series[0].n)
+		s.Grid.Count = len(b.series[0].counts)
 	}
-	each.inParts(len(b.series), func(from, to int) {
+	forEach.inChunks(len(b.series), func(from, to int) {
 		for i := from; i < to; i++ {
 			s.Series[i] = b.series[i].summary()
 		}
@@ -326,33 +333,34 @@ func (b *Builder) SetBy(each Each) *Set {
 	return s
 }
 
-// metrics are those of columns and what follows from them, by name.
-func (b *Builder) metrics(each Each) []Metric {
-	metrics := make([]Metric, len(b.places))
-	each.inParts(len(b.columns), func(from, to int) {
-		var by summary
+// buildMetrics returns the observed metrics and the durability metrics derived from them, sorted by
+// name.
+func (b *Builder) buildMetrics(forEach ForEachFunc) []Metric {
+	metrics := make([]Metric, len(b.sortedIndex))
+	forEach.inChunks(len(b.columns), func(from, to int) {
+		var sz summarizer
 		for i := from; i < to; i++ {
-			metrics[b.places[i]] = b.columns[i].metric(&by)
+			metrics[b.sortedIndex[i]] = b.columns[i].summarize(&sz)
 		}
 	})
-	each.inParts(len(b.stakes), func(from, to int) {
-		var by summary
+	forEach.inChunks(len(b.lossScopes), func(from, to int) {
+		var sz summarizer
 		for i := from; i < to; i++ {
-			s := &b.stakes[i]
-			follow, unseen := s.metrics(b.columns, &by)
-			for k := range follow {
-				metrics[b.places[s.first+k]] = follow[k]
+			s := &b.lossScopes[i]
+			derived, zeroLossCI := s.derivedMetrics(b.columns, &sz)
+			for k := range derived {
+				metrics[b.sortedIndex[s.firstDerived+k]] = derived[k]
 			}
-			if unseen.Known() {
-				metrics[b.places[s.lost[0]]].CI95 = unseen
+			if zeroLossCI.Known() {
+				metrics[b.sortedIndex[s.lostColumns[0]]].CI95 = zeroLossCI
 			}
 		}
 	})
 	return metrics
 }
 
-// ledger lists the counts of the ledger that the set has.
-func ledger(s *Set) []LedgerEntry {
+// ledgerEntries returns the mean and the total of each record count in LedgerNames that s contains.
+func ledgerEntries(s *Set) []LedgerEntry {
 	var entries []LedgerEntry
 	for _, name := range LedgerNames() {
 		m, found := s.Metric(name)
@@ -360,7 +368,7 @@ func ledger(s *Set) []LedgerEntry {
 			continue
 		}
 		total := 0.0
-		for _, v := range Observed(m.Column("value")) {
+		for _, v := range DropNaN(m.Column("value")) {
 			total += v
 		}
 		entries = append(entries, LedgerEntry{Name: name, Mean: m.Mean, Total: total})

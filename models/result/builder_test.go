@@ -13,10 +13,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-func TestRecordsAreConservedOrRefused(t *testing.T) {
+func TestBuilderRejectsUnaccountedRecords(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.Header())
-	good := resulttest.NewRun().Count("delivered", 90).Count("lost.expired", 7).Count("in_flight_at_end", 3).Count("acked", 95)
+	b := result.NewBuilder(resulttest.SampleHeader())
+	good := resulttest.NewRunBuilder().Count("delivered", 90).Count("lost.expired", 7).Count("in_flight_at_end", 3).Count("acked", 95)
 	if err := b.Add(good.Replication(0)); err != nil {
 		t.Fatal(err)
 	}
@@ -30,28 +30,30 @@ func TestRecordsAreConservedOrRefused(t *testing.T) {
 	}
 }
 
-// without drops an observation.
-func without(r result.Replication, name string) result.Replication {
+// withoutObservation returns r with the named observation removed.
+func withoutObservation(r result.Replication, name string) result.Replication {
 	r.Observations = slices.DeleteFunc(r.Observations, func(o result.Observation) bool { return o.Name == name })
 	return r
 }
 
-func TestBuilderRefuses(t *testing.T) {
+func TestBuilderRejectsInvalidReplications(t *testing.T) {
 	t.Parallel()
-	run := func() *resulttest.Run { return resulttest.NewRun().Count("delivered", 1).Value("produce.stall", 2) }
-	header := resulttest.Header()
+	run := func() *resulttest.RunBuilder {
+		return resulttest.NewRunBuilder().Count("delivered", 1).Value("produce.stall", 2)
+	}
+	header := resulttest.SampleHeader()
 	header.Grid = result.Grid{Step: time.Second, Count: 2}
-	series := func(values ...float64) *resulttest.Run { return run().Series("rate", values...) }
+	series := func(values ...float64) *resulttest.RunBuilder { return run().Series("rate", values...) }
 	for _, c := range []struct {
 		name          string
 		first, second result.Replication
 		want          string
 	}{
 		{"an index that does not grow", series(1, 2).Replication(4), series(1, 2).Replication(4), "replication 4 was added after replication 4"},
-		{"another number of observations", series(1, 2).Replication(0), without(series(1, 2).Replication(1), "produce.stall"), "has 16 observations"},
-		{"another observation", series(1, 2).Replication(0), without(series(1, 2).Value("fencings", 0).Replication(1), "produce.stall"), "observed fencings where the first observed produce.stall"},
+		{"another number of observations", series(1, 2).Replication(0), withoutObservation(series(1, 2).Replication(1), "produce.stall"), "has 16 observations"},
+		{"another observation", series(1, 2).Replication(0), withoutObservation(series(1, 2).Value("fencings", 0).Replication(1), "produce.stall"), "observed fencings where the first observed produce.stall"},
 		{"a series off the grid", series(1, 2).Replication(0), series(1, 2, 3).Replication(1), "the grid has at most 2 instants"},
-		{"a missing end of records", without(series(1, 2).Replication(0), "records.lost.skipped"), result.Replication{}, "replication 0 has no records.lost.skipped"},
+		{"a missing end of records", withoutObservation(series(1, 2).Replication(0), "records.lost.skipped"), result.Replication{}, "replication 0 has no records.lost.skipped"},
 		{"half a record", series(1, 2).Count("lost.buffer", 0.5).Replication(0), result.Replication{}, "not a whole number"},
 		{"an unknown metric", series(1, 2).Value("produce.lateness", 1).Replication(0), result.Replication{}, "produce.lateness, which is not in the catalogue"},
 		{"a derived metric", series(1, 2).Value("durability.acked.nines", 1).Replication(0), result.Replication{}, "follows from other metrics"},
@@ -77,11 +79,11 @@ func TestBuilderRefuses(t *testing.T) {
 	}
 }
 
-func TestKindsAreSummarized(t *testing.T) {
+func TestBuilderSummarizesEachMetricKind(t *testing.T) {
 	t.Parallel()
-	var all []*resulttest.Run
+	var all []*resulttest.RunBuilder
 	for i := range 4 {
-		r := resulttest.NewRun().Value("fencings", float64(i)).Ratio("produce.availability", float64(3*i), float64(4*i))
+		r := resulttest.NewRunBuilder().Value("fencings", float64(i)).Ratio("produce.availability", float64(3*i), float64(4*i))
 		if i == 2 {
 			r.Value("lag.drain", math.NaN()).Distribution("leader.failover")
 		} else {
@@ -89,25 +91,26 @@ func TestKindsAreSummarized(t *testing.T) {
 		}
 		all = append(all, r)
 	}
-	s := resulttest.Set(t, resulttest.Header(), all...)
+	s := resulttest.NewSet(t, resulttest.SampleHeader(), all...)
 
-	// 0, 1, 2, 3: mean 1.5, standard error 0.645497, t with 3 degrees 3.182446;
-	// the interval does not go below 0, where no count is.
-	if m := metricOf(t, s, "fencings"); m.Kind != result.Count || m.Mean != 1.5 || m.CI95.Low != 0 || !near(m.CI95.High, 3.554260) {
+	// The values 0, 1, 2, 3 have mean 1.5 and standard error 0.645497. Student's t with 3 degrees
+	// of freedom is 3.182446. The interval is clamped at 0 because a count cannot be negative.
+	if m := mustMetric(t, s, "fencings"); m.Kind != result.Count || m.Mean != 1.5 || m.CI95.Low != 0 || !approxEqual(m.CI95.High, 3.554260) {
 		t.Errorf("count: %v %v", m.Mean, m.CI95)
 	}
-	// 0, 10, 30: mean 13.3333, standard error 8.819171, t with 2 degrees 4.302653.
-	if m := metricOf(t, s, "lag.drain"); !near(m.Mean, 13.333333) || !near(m.CI95.High, 51.279166) || !math.IsNaN(m.Column("value")[2]) {
+	// The values 0, 10, 30 have mean 13.3333 and standard error 8.819171. Student's t with 2
+	// degrees of freedom is 4.302653.
+	if m := mustMetric(t, s, "lag.drain"); !approxEqual(m.Mean, 13.333333) || !approxEqual(m.CI95.High, 51.279166) || !math.IsNaN(m.Column("value")[2]) {
 		t.Errorf("gauge with a gap: %v %v %v", m.Mean, m.CI95, m.Column("value"))
 	}
-	// 0 of 0 is nothing to observe; the rest is 3/4 each.
-	if m := metricOf(t, s, "produce.availability"); m.Mean != 0.75 || !math.IsNaN(m.Column("value")[0]) || m.CI95 != (result.Interval{Low: 0.75, High: 0.75}) {
+	// The first ratio is 0/0 and counts as not observed. The others are all 3/4.
+	if m := mustMetric(t, s, "produce.availability"); m.Mean != 0.75 || !math.IsNaN(m.Column("value")[0]) || m.CI95 != (result.Interval{Low: 0.75, High: 0.75}) {
 		t.Errorf("ratio: %v %v %v", m.Mean, m.CI95, m.Column("value"))
 	}
-	m := metricOf(t, s, "leader.failover")
-	// 1, 3, 2, 6, 4, 12 s: mean 28/6. Residuals of the ratio of totals
-	// (4 − 9.3333, 8 − 9.3333, 16 − 9.3333), standard error 3.527668/2.
-	if !near(m.Mean, 28.0/6) || !near(m.CI95.High, 28.0/6+4.302653*3.527668/2) || m.CI95.Low != 0 {
+	m := mustMetric(t, s, "leader.failover")
+	// The values 1, 3, 2, 6, 4, 12 s have mean 28/6. The residuals of the ratio of totals are 4 −
+	// 9.3333, 8 − 9.3333 and 16 − 9.3333, which gives a standard error of 3.527668/2.
+	if !approxEqual(m.Mean, 28.0/6) || !approxEqual(m.CI95.High, 28.0/6+4.302653*3.527668/2) || m.CI95.Low != 0 {
 		t.Errorf("distribution: %v %v", m.Mean, m.CI95)
 	}
 	if got := m.Column("max"); got[0] != 3 || got[1] != 6 || !math.IsNaN(got[2]) || got[3] != 12 {
@@ -120,7 +123,7 @@ func TestKindsAreSummarized(t *testing.T) {
 
 func TestLedgerHasMeansAndTotals(t *testing.T) {
 	t.Parallel()
-	s := resulttest.Set(t, resulttest.Header(), runs(4, 1000, 0, 40)...)
+	s := resulttest.NewSet(t, resulttest.SampleHeader(), runsWithLoss(4, 1000, 0, 40)...)
 	for _, e := range s.Ledger {
 		switch e.Name {
 		case "records.generated":
@@ -138,14 +141,14 @@ func TestLedgerHasMeansAndTotals(t *testing.T) {
 	}
 }
 
-func TestSeriesAndWarningsOverReplications(t *testing.T) {
+func TestBuilderAggregatesSeriesAndWarnings(t *testing.T) {
 	t.Parallel()
-	h := resulttest.Header()
+	h := resulttest.SampleHeader()
 	h.Grid = result.Grid{Start: time.Second, Step: 500 * time.Millisecond, Count: 3}
 	nan := math.NaN()
-	s := resulttest.Set(t, h,
-		resulttest.NewRun().Series("b", 1, nan, nan).Series("a", 0, 0, 0).Warn("same").Warn("same").Warn("once"),
-		resulttest.NewRun().Series("b", 4, 2, nan).Series("a", 0, 0, 0).Warn("same"))
+	s := resulttest.NewSet(t, h,
+		resulttest.NewRunBuilder().Series("b", 1, nan, nan).Series("a", 0, 0, 0).Warn("same").Warn("same").Warn("once"),
+		resulttest.NewRunBuilder().Series("b", 4, 2, nan).Series("a", 0, 0, 0).Warn("same"))
 	if s.Series[0].Name != "a" || s.Series[1].Name != "b" {
 		t.Fatalf("series %+v, want them by name", s.Series)
 	}
@@ -158,76 +161,75 @@ func TestSeriesAndWarningsOverReplications(t *testing.T) {
 	}
 }
 
-// However many replications there are, the pooled quantiles are those of
-// everything, and sketches stay few.
-func TestPoolingMergesNeighboursWithoutLosingAnything(t *testing.T) {
+// TestMergingSketchesPreservesQuantiles adds enough replications to make the Builder merge its
+// sketches, and checks that the pooled quantiles equal those of a single sketch of all values.
+func TestMergingSketchesPreservesQuantiles(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.Header())
-	whole := new(stats.Sketch)
+	b := result.NewBuilder(resulttest.SampleHeader())
+	reference := new(stats.Sketch)
 	stream := rng.New(1, "pooling", "values")
 	for i := range 1500 {
 		v := int64(stream.Uint64N(1500)) * 1e6
-		whole.Add(v, 1)
-		if err := b.Add(resulttest.NewRun().Distribution("produce.latency", v).Replication(i)); err != nil {
+		reference.Add(v, 1)
+		if err := b.Add(resulttest.NewRunBuilder().Distribution("produce.latency", v).Replication(i)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	s := b.Set()
-	m := metricOf(t, s, "produce.latency")
+	m := mustMetric(t, s, "produce.latency")
 	for _, q := range m.Quantiles {
-		if want := whole.Quantile(q.P) / 1e9; q.Value != want {
+		if want := reference.Quantile(q.P) / 1e9; q.Value != want {
 			t.Errorf("quantile %v = %v, everything in one sketch gives %v", q.P, q.Value, want)
 		}
 	}
-	e := s.Quantile(m, 0.5)
+	e := s.EstimateQuantile(m, 0.5)
 	if e.Replications != 1500 || !(e.CI95.Low < e.Value && e.Value < e.CI95.High) {
 		t.Errorf("median %+v", e)
 	}
-	// One uniform value a replication: the median of 1500 has a standard error of
-	// 0.5/√1500 of the range of 1.5 s, so the interval is 76 ms wide; resampling
-	// and its 375 groups blur that by less than a fifth.
+	// Each replication has one uniformly distributed value. The median of 1500 values has a
+	// standard error of 0.5/√1500 of the 1.5 s range, so the interval is 76 ms wide. Resampling 375
+	// groups changes that by less than 20 %.
 	if width := e.CI95.High - e.CI95.Low; width < 0.061 || width > 0.091 {
 		t.Errorf("interval %v is %v s wide", e.CI95, width)
 	}
 }
 
-// A Set is finished: replications that the Builder takes later are not in it.
-func TestASetDoesNotChangeWhenTheBuilderGoesOn(t *testing.T) {
+func TestSetIsUnaffectedByLaterReplications(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.Header())
+	b := result.NewBuilder(resulttest.SampleHeader())
 	add := func(from, to int) {
 		for i := from; i < to; i++ {
-			run := resulttest.NewRun().Distribution("produce.latency", int64(i+1)*1e6).Value("fencings", float64(i))
+			run := resulttest.NewRunBuilder().Distribution("produce.latency", int64(i+1)*1e6).Value("fencings", float64(i))
 			if err := b.Add(run.Replication(i)); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	add(0, 601) // past the number of groups, so that the last one is not full
+	add(0, 601) // exceeds the limit on sketch groups and leaves the last group partly filled
 	s := b.Set()
-	text, quantile, least := written(t, s), s.Quantile(metricOf(t, s, "produce.latency"), 0.9), s.Least(metricOf(t, s, "produce.latency"))
+	text, quantile, minimum := mustWriteJSON(t, s), s.EstimateQuantile(mustMetric(t, s, "produce.latency"), 0.9), s.EstimateMin(mustMetric(t, s, "produce.latency"))
 	add(601, 1400)
-	if written(t, s) != text {
+	if mustWriteJSON(t, s) != text {
 		t.Error("the JSON changed")
 	}
-	if again := s.Quantile(metricOf(t, s, "produce.latency"), 0.9); again != quantile {
+	if again := s.EstimateQuantile(mustMetric(t, s, "produce.latency"), 0.9); again != quantile {
 		t.Errorf("the quantile was %+v and is %+v", quantile, again)
 	}
-	if again := s.Least(metricOf(t, s, "produce.latency")); again != least {
-		t.Errorf("the minimum was %+v and is %+v", least, again)
+	if again := s.EstimateMin(mustMetric(t, s, "produce.latency")); again != minimum {
+		t.Errorf("the minimum was %+v and is %+v", minimum, again)
 	}
 	if n := b.Set().Replications; n != 1400 {
 		t.Errorf("the Builder has %d replications", n)
 	}
 }
 
-// TestDecisionsAreTheFirstReplications: a reader follows one run; those of others are no
-// more than other draws.
-func TestDecisionsAreTheFirstReplications(t *testing.T) {
+// TestSetKeepsDecisionsOfFirstReplication checks that a Set has the autoscaler decisions of one run
+// only. A report follows a single run, and the other runs are just further random samples.
+func TestSetKeepsDecisionsOfFirstReplication(t *testing.T) {
 	t.Parallel()
-	b := result.NewBuilder(resulttest.Header())
+	b := result.NewBuilder(resulttest.SampleHeader())
 	for i := range 2 {
-		r := resulttest.NewRun().Replication(i)
+		r := resulttest.NewRunBuilder().Replication(i)
 		r.Decisions = []result.Decision{{Group: "g", From: 1, To: 2 + i}}
 		if err := b.Add(r); err != nil {
 			t.Fatal(err)

@@ -5,75 +5,79 @@ import (
 	"time"
 )
 
-// A Cause is how the worst loss came about, or the longest stall where nothing was lost, as
-// told of one run: what a page says beside its figures.
+// A Cause is the root cause of the worst data loss, or of the longest stall if nothing was lost, as
+// diagnosed in one run. Reports show it next to the metrics.
 type Cause struct {
-	Metric   string        // records.lost.acked, produce.stall
-	Run      int           // from 1
-	At       time.Duration // when it began there; 0: no moment shows it
-	Where    string        // in that run, where it is told of an incident alone; "": of the whole run
-	Title    string        // what happened, a sentence
-	Why      string        // in a few words, to stand in a line
+	Metric   string        // the metric being explained, such as records.lost.acked or produce.stall
+	Run      int           // number of the diagnosed run, from 1
+	At       time.Duration // when the problem began in that run; 0 if it has no specific time
+	Where    string        // set if a single incident was simulated separately and diagnosed; "" for a whole run
+	Title    string        // one sentence on what happened
+	Why      string        // the cause in a few words, for use within a line
 	Topics   []string      // for a loss, the topics that Why applies to; empty if they are not known
 	Machines []Machine
-	Steps    []Moment // in the order of time
-	Rules    []Rule
-	Cures    []Cure // the first one is the nearest
+	Steps    []TimelineEvent // events that led to the problem, in chronological order
+	Rules    []KafkaRule
+	Cures    []Fix // suggested fixes, the most direct one first
 }
 
-// A Machine is a broker or a dedicated controller, and what happened to it in that run.
+// A Machine is a broker or a dedicated controller, together with what happened to it in the
+// diagnosed run.
 type Machine struct {
-	Name string `json:"name"` // broker 2
-	Rack string `json:"rack"`
-	What string `json:"what"` // "died at 20 s"; "" where nothing happened to it
+	Name    string `json:"name"` // for example "broker 2"
+	Rack    string `json:"rack"`
+	Outcome string `json:"what"` // for example "died at 20 s"; "" if nothing happened to the machine
 }
 
-// A Moment is one thing that happened at a time, counted from the start of the run.
-type Moment struct {
+// A TimelineEvent is one step in the explanation of a Cause. Its time is relative to the start of
+// the run.
+type TimelineEvent struct {
 	At    time.Duration
 	Words string
 }
 
-// A Rule of Kafka's made it so; Source is where Kafka says it.
-type Rule struct {
-	Words  string `json:"words"`
-	Source string `json:"source"`
+// A KafkaRule describes a behavior of Kafka that contributed to a Cause. Source cites where Kafka
+// defines that behavior.
+type KafkaRule struct {
+	Description string `json:"words"`
+	Source      string `json:"source"`
 }
 
-// A Cure is a change that would have prevented it or made it smaller, and what it costs.
-type Cure struct {
-	Setting  string   `json:"setting"`
-	Price    string   `json:"price"`
-	Set      []string `json:"set"`                // PATH=VALUE, for --set; none where a scenario cannot say it
-	Gain     string   `json:"gain,omitempty"`     // what came of it when it was simulated, in words
-	Machines bool     `json:"machines,omitempty"` // it takes further machines, or copies of the data
-	// Step numbers the changes that were tested together, from 1. Set includes the flags of the earlier
-	// steps, and Gain is relative to the previous step. It is 0 if the change was not tested this way.
+// A Fix is a change that would have prevented or reduced a loss or stall, together with its cost.
+type Fix struct {
+	Setting       string   `json:"setting"`
+	Cost          string   `json:"price"`
+	Overrides     []string `json:"set"`                // PATH=VALUE arguments for --set; empty if a scenario cannot express the change
+	Gain          string   `json:"gain,omitempty"`     // description of the improvement when the fix was simulated
+	NeedsHardware bool     `json:"machines,omitempty"` // whether the fix needs more machines or more copies of the data
+	// Step numbers the fixes that were simulated cumulatively, from 1. Overrides includes those of
+	// the earlier steps, and Gain is relative to the previous step. Step is 0 if the fix was not
+	// tested this way.
 	Step   int     `json:"step,omitempty"`
-	Effect *Effect `json:"effect,omitempty"` // the figures behind Gain
+	Effect *Effect `json:"effect,omitempty"` // the numbers that Gain describes
 }
 
-// Headline is the change without the explanation that follows it in Setting.
-func (c *Cure) Headline() string {
-	headline, _, _ := strings.Cut(c.Setting, ": ")
+// Headline returns Setting without the explanation that follows its colon.
+func (f *Fix) Headline() string {
+	headline, _, _ := strings.Cut(f.Setting, ": ")
 	return headline
 }
 
-// Flags are its --set flags, as a shell takes them.
-func (c *Cure) Flags() []string {
-	flags := make([]string, len(c.Set))
-	for i, set := range c.Set {
-		flags[i] = "--set " + Quoted(set)
+// Flags returns the --set flags that apply the fix, quoted for a shell.
+func (f *Fix) Flags() []string {
+	flags := make([]string, len(f.Overrides))
+	for i, override := range f.Overrides {
+		flags[i] = "--set " + ShellQuote(override)
 	}
 	return flags
 }
 
-// Quoted is a word of a command line, in quotes where a shell would take it apart.
-func Quoted(word string) string {
-	plain := func(r rune) bool {
+// ShellQuote returns word, in single quotes if it contains characters that are special to a shell.
+func ShellQuote(word string) string {
+	isSafe := func(r rune) bool {
 		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./=:,+@%", r)
 	}
-	if strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
+	if strings.IndexFunc(word, func(r rune) bool { return !isSafe(r) }) < 0 {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
@@ -84,53 +88,53 @@ type (
 		Metric   string       `json:"metric"`
 		Run      int          `json:"run"`
 		At       Figure       `json:"at,omitempty"`
-		Where    string       `json:"where,omitempty"`
+		Context  string       `json:"where,omitempty"`
 		Title    string       `json:"title"`
 		Why      string       `json:"why"`
 		Topics   []string     `json:"topics,omitempty"`
 		Machines []Machine    `json:"machines"`
 		Steps    []fileMoment `json:"steps"`
-		Rules    []Rule       `json:"rules"`
-		Cures    []Cure       `json:"cures"`
+		Rules    []KafkaRule  `json:"rules"`
+		Fixes    []Fix        `json:"cures"`
 	}
 	fileMoment struct {
-		At    Figure `json:"at"`
-		Words string `json:"words"`
+		At          Figure `json:"at"`
+		Description string `json:"words"`
 	}
 )
 
-func (c *Cause) file() *fileCause {
+func (c *Cause) toFile() *fileCause {
 	if c == nil {
 		return nil
 	}
 	f := &fileCause{
-		Metric: c.Metric, Run: c.Run, At: Figure(c.At.Seconds()), Where: c.Where, Title: c.Title, Why: c.Why, Topics: c.Topics,
-		Machines: listed(c.Machines), Steps: []fileMoment{}, Rules: listed(c.Rules), Cures: listed(c.Cures),
+		Metric: c.Metric, Run: c.Run, At: Figure(c.At.Seconds()), Context: c.Where, Title: c.Title, Why: c.Why, Topics: c.Topics,
+		Machines: nonNilCopy(c.Machines), Steps: []fileMoment{}, Rules: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures),
 	}
 	for _, s := range c.Steps {
 		f.Steps = append(f.Steps, fileMoment{Figure(s.At.Seconds()), s.Words})
 	}
-	for i := range f.Cures {
-		f.Cures[i].Set = listed(f.Cures[i].Set)
+	for i := range f.Fixes {
+		f.Fixes[i].Overrides = nonNilCopy(f.Fixes[i].Overrides)
 	}
 	return f
 }
 
-// cause turns what a file says of the cause into one; nil where it says nothing.
-func (f *fileSet) cause(p *problems) *Cause {
+// decodeCause converts the cause in a result file to a Cause. It returns nil if the file has none.
+func (f *fileSet) decodeCause(errs *decodeErrors) *Cause {
 	in := f.Cause
 	if in == nil {
 		return nil
 	}
 	if in.Run < 1 || in.Run > f.Replications {
-		p.addf("cause: it is told of run %d of %d", in.Run, f.Replications)
+		errs.addf("cause: it is told of run %d of %d", in.Run, f.Replications)
 	}
 	c := &Cause{
-		Metric: in.Metric, Run: in.Run, At: duration(in.At), Where: in.Where, Title: in.Title, Why: in.Why, Topics: in.Topics,
-		Machines: in.Machines, Rules: in.Rules, Cures: in.Cures,
+		Metric: in.Metric, Run: in.Run, At: secondsToDuration(in.At), Where: in.Context, Title: in.Title, Why: in.Why, Topics: in.Topics,
+		Machines: in.Machines, Rules: in.Rules, Cures: in.Fixes,
 	}
 	for _, s := range in.Steps {
-		c.Steps = append(c.Steps, Moment{duration(s.At), s.Words})
+		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(s.At), s.Description})
 	}
 	return c
 }

@@ -2,7 +2,7 @@ package result
 
 import "testing"
 
-func TestDisturbedReadsItsWarning(t *testing.T) {
+func TestDisturbedWarningRoundTrips(t *testing.T) {
 	t.Parallel()
 	b := NewBuilder(Header{Origin: Measured})
 	for i := range 3 {
@@ -19,7 +19,7 @@ func TestDisturbedReadsItsWarning(t *testing.T) {
 	}
 	var got []string
 	for _, w := range b.Set().Warnings {
-		if n, reason, found := Disturbed(w); found {
+		if n, reason, found := ParseDisturbedWarning(w); found {
 			if n != 2 {
 				t.Errorf("repetition %d, want 2", n)
 			}

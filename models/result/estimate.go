@@ -10,27 +10,26 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// An Estimate is a quantity, how sure it is at 95 %, and how many replications
-// had something to observe of it.
+// An Estimate is an estimated value with its 95 % confidence interval and the number of
+// replications that contributed an observation.
 type Estimate struct {
-	Value        float64 // NaN without observations
+	Value        float64 // NaN if there were no observations
 	CI95         Interval
 	Replications int
 }
 
-// resamples is how often a bootstrap draws. The ends of a 95 % interval are then
-// the 26th and the 975th in order, each uncertain by about 5 places.
-const resamples = 1000
+// bootstrapResamples is the number of resamples in a bootstrap. The ends of a 95 % interval are
+// then the 26th and the 975th value in sorted order, each uncertain by about 5 ranks.
+const bootstrapResamples = 1000
 
-// EnoughToRank is the least number of replications from which a quantile can be
-// estimated at 95 % without knowing its law: the extremes of n independent
-// values enclose their median with probability 1 − 2^(1−n), which is 96.9 % for
-// 6 and 93.8 % for 5.
-const EnoughToRank = 6
+// MinRunsForQuantiles is the minimum number of replications that gives a distribution-free 95 %
+// confidence interval for a quantile. The extremes of n independent values enclose the true median
+// with probability 1 − 2^(1−n), which is 96.9 % for n = 6 and 93.8 % for n = 5.
+const MinRunsForQuantiles = 6
 
-// Values returns what each replication observed of m, for comparisons: of a
-// count, gauge or ratio; nil for a distribution. A replication that lost nothing
-// has +Inf nines; NaN is left for nothing to observe.
+// Values returns the per-replication values of a count, gauge or ratio for use in comparisons, or
+// nil for a distribution. For a nines metric, a replication that lost nothing yields +Inf. NaN
+// means that nothing was observed.
 func (s *Set) Values(m *Metric) []float64 {
 	values := m.Column("value")
 	base, labels := SplitName(m.Name)
@@ -38,12 +37,12 @@ func (s *Set) Values(m *Metric) []float64 {
 	if !isNines {
 		return values
 	}
-	kept, found := s.Metric(ratio + labels)
+	durability, found := s.Metric(ratio + labels)
 	if !found {
 		return values
 	}
 	values = slices.Clone(values)
-	for i, v := range kept.Column("value") {
+	for i, v := range durability.Column("value") {
 		if math.IsNaN(values[i]) && !math.IsNaN(v) {
 			values[i] = math.Inf(1)
 		}
@@ -51,143 +50,144 @@ func (s *Set) Values(m *Metric) []float64 {
 	return values
 }
 
-// Plain estimates what an objective without an aggregate judges: the mean a
-// replication of a count or gauge, the pooled ratio of a ratio, the mean over
-// everything observed of a distribution.
-func (s *Set) Plain(m *Metric) Estimate {
+// EstimateMean estimates the value that an objective without an aggregate function evaluates: the
+// mean per replication of a count or gauge, the pooled value of a ratio, or the mean of all
+// observations of a distribution.
+func (s *Set) EstimateMean(m *Metric) Estimate {
 	values := s.Values(m)
 	if m.Kind == Distribution {
 		values = m.Column("mean")
 	}
-	return Estimate{Value: m.Mean, CI95: m.CI95, Replications: len(Observed(values))}
+	return Estimate{Value: m.Mean, CI95: m.CI95, Replications: len(DropNaN(values))}
 }
 
-// Share estimates the share of replications whose value of m satisfies test,
-// among those that observed one, with the interval of Clopper and Pearson. A
-// distribution has no value a replication: its estimate has no data.
+// EstimateShare estimates the share of replications whose value of m satisfies matches, among those
+// that observed a value, with a Clopper-Pearson interval. A distribution has no single value per
+// replication, so its estimate has no data.
 //
-// Over years whether anything acknowledged is lost is known better than a few runs tell.
-func (s *Set) Share(m *Metric, test func(float64) bool) Estimate {
-	if base, labels := SplitName(m.Name); s.Years != nil && base == recordsLostAcked && !test(0) && test(1) {
+// For a result of the yearly model, the probability of losing any acknowledged record is taken from
+// the metric loss.probability, which is more precise than counting a few runs.
+func (s *Set) EstimateShare(m *Metric, matches func(float64) bool) Estimate {
+	if base, labels := SplitName(m.Name); s.Years != nil && base == recordsLostAcked && !matches(0) && matches(1) {
 		if p, found := s.Metric(lossProbability + labels); found {
 			return Estimate{Value: p.Mean, CI95: p.CI95, Replications: s.Replications}
 		}
 	}
-	values := Observed(s.Values(m))
+	values := DropNaN(s.Values(m))
 	if len(values) == 0 {
-		return Estimate{Value: math.NaN(), CI95: NoInterval()}
+		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
 	k := 0
 	for _, v := range values {
-		if test(v) {
+		if matches(v) {
 			k++
 		}
 	}
 	n := len(values)
-	return Estimate{Value: float64(k) / float64(n), CI95: known(stats.ClopperPearsonInterval(k, n, confidence)), Replications: n}
+	return Estimate{Value: float64(k) / float64(n), CI95: fromStatsInterval(stats.ClopperPearsonInterval(k, n, confidenceLevel)), Replications: n}
 }
 
-// Greatest estimates the maximum of m: of a distribution over everything
-// observed, else over replications. Least is its mirror image. The interval is
-// the percentile bootstrap's over replications, in closed form: the maximum of a
-// resample is at most the k-th smallest of n values with probability (k/n)^n.
-// It ends at the observed maximum: what no replication reached it does not
-// foresee. With fewer than EnoughToRank replications none is known.
-func (s *Set) Greatest(m *Metric) Estimate {
+// EstimateMax estimates the maximum of m: over all observations for a distribution, and over
+// replications otherwise. The interval is a percentile bootstrap over replications, computed in
+// closed form: the maximum of a resample is at most the k-th smallest of n values with probability
+// (k/n)^n. The interval ends at the observed maximum, so it does not predict values that no
+// replication reached. It is unknown with fewer than MinRunsForQuantiles replications.
+func (s *Set) EstimateMax(m *Metric) Estimate {
 	values := s.Values(m)
 	if m.Kind == Distribution {
 		values = m.Column("max")
 	}
-	return greatest(values)
+	return estimateMax(values)
 }
 
-// Least estimates the minimum of m; see Greatest. Of a distribution that was
-// read from a file only the minimum is known, not its interval.
-func (s *Set) Least(m *Metric) Estimate {
+// EstimateMin estimates the minimum of m in the same way as EstimateMax estimates the maximum. For
+// a distribution that was read from a file, it returns the minimum without an interval.
+func (s *Set) EstimateMin(m *Metric) Estimate {
 	values := s.Values(m)
 	if m.Kind == Distribution {
-		if m.spread == nil {
-			return s.listed(m, 0)
+		if m.distribution == nil {
+			return s.storedQuantile(m, 0)
 		}
-		values = m.spread.min
+		values = m.distribution.min
 	}
 	negated := make([]float64, len(values))
 	for i, v := range values {
 		negated[i] = -v
 	}
-	e := greatest(negated)
+	e := estimateMax(negated)
 	return Estimate{Value: -e.Value, CI95: Interval{-e.CI95.High, -e.CI95.Low}, Replications: e.Replications}
 }
 
-func greatest(values []float64) Estimate {
-	sorted := Observed(values)
+func estimateMax(values []float64) Estimate {
+	sorted := DropNaN(values)
 	slices.Sort(sorted)
 	n := len(sorted)
 	if n == 0 {
-		return Estimate{Value: math.NaN(), CI95: NoInterval()}
+		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
-	e := Estimate{Value: sorted[n-1], CI95: NoInterval(), Replications: n}
-	if n >= EnoughToRank {
+	e := Estimate{Value: sorted[n-1], CI95: UnknownInterval(), Replications: n}
+	if n >= MinRunsForQuantiles {
 		k := 1 + sort.Search(n-1, func(i int) bool { return math.Pow(float64(i+1)/float64(n), float64(n)) >= 0.025 })
 		e.CI95 = Interval{sorted[k-1], sorted[n-1]}
 	}
 	return e
 }
 
-// Quantile estimates the q-quantile of m, 0 < q < 1: of a distribution over
-// everything observed, else over replications.
+// EstimateQuantile estimates the q-quantile of m, for 0 < q < 1: over all observations for a
+// distribution, and over replications otherwise.
 //
-// Over replications the interval is that of order statistics, which holds for
-// every law; it is open to a side on which the replications are too few to close
-// it. Over everything observed it is a bootstrap over replications, drawn from
-// the Set's seed. Of a distribution that was read from a file only the listed
-// quantiles are known, and no intervals.
-func (s *Set) Quantile(m *Metric, q float64) Estimate {
+// Over replications, the interval comes from order statistics and is distribution-free. It is open
+// on any side where there are too few replications to bound it. Over all observations, the interval
+// is a bootstrap over replications, seeded from the Set's seed. For a distribution that was read
+// from a file, only the stored quantiles are available, without intervals.
+func (s *Set) EstimateQuantile(m *Metric, q float64) Estimate {
 	if m.Kind != Distribution {
 		return quantileOverReplications(s.Values(m), q)
 	}
-	if m.spread == nil {
-		return s.listed(m, q)
+	if m.distribution == nil {
+		return s.storedQuantile(m, q)
 	}
-	n := len(Observed(m.spread.mean))
+	n := len(DropNaN(m.distribution.mean))
 	if n == 0 {
-		return Estimate{Value: math.NaN(), CI95: NoInterval()}
+		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
-	e := Estimate{Value: m.spread.pool.total().Quantile(q) / m.spread.scale, CI95: NoInterval(), Replications: n}
-	if n >= EnoughToRank {
+	e := Estimate{Value: m.distribution.sketches.merged().Quantile(q) / m.distribution.unitsPerBase, CI95: UnknownInterval(), Replications: n}
+	if n >= MinRunsForQuantiles {
 		stream := rng.New(s.Seed, "bootstrap/"+m.Name, "resamples")
-		i := stats.BootstrapQuantiles(m.spread.pool.groups, []float64{q}, confidence, resamples, &stream)[0]
-		e.CI95 = known(stats.Interval{Low: i.Low / m.spread.scale, High: i.High / m.spread.scale})
+		i := stats.BootstrapQuantiles(m.distribution.sketches.groups, []float64{q}, confidenceLevel, bootstrapResamples, &stream)[0]
+		e.CI95 = fromStatsInterval(stats.Interval{Low: i.Low / m.distribution.unitsPerBase, High: i.High / m.distribution.unitsPerBase})
 	}
 	return e
 }
 
-// listed finds a pooled quantile that the metric lists.
-func (s *Set) listed(m *Metric, q float64) Estimate {
-	e := Estimate{Value: math.NaN(), CI95: NoInterval()}
+// storedQuantile looks up the q-quantile in m.Quantiles. The value is NaN if that quantile is not
+// stored.
+func (s *Set) storedQuantile(m *Metric, q float64) Estimate {
+	e := Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	for _, l := range m.Quantiles {
 		if l.P == q {
 			e.Value = l.Value
-			e.Replications = len(Observed(m.Column("mean")))
+			e.Replications = len(DropNaN(m.Column("mean")))
 		}
 	}
 	return e
 }
 
 func quantileOverReplications(values []float64, q float64) Estimate {
-	observed := Observed(values)
+	observed := DropNaN(values)
 	return Estimate{
 		Value:        stats.Quantile(observed, q),
-		CI95:         known(stats.QuantileInterval(observed, q, confidence)),
+		CI95:         fromStatsInterval(stats.QuantileInterval(observed, q, confidenceLevel)),
 		Replications: len(observed),
 	}
 }
 
-// confidence is that of every interval and verdict (docs/contract.md).
-const confidence = 0.95
+// confidenceLevel applies to every interval and verdict (docs/contract.md).
+const confidenceLevel = 0.95
 
-// known marks ends that the data cannot bound, which stats writes as infinite.
-func known(i stats.Interval) Interval {
+// fromStatsInterval converts a stats.Interval to an Interval. An end that the data cannot bound is
+// infinite in the former and NaN in the latter.
+func fromStatsInterval(i stats.Interval) Interval {
 	out := Interval{i.Low, i.High}
 	if math.IsInf(i.Low, 0) {
 		out.Low = math.NaN()
@@ -198,8 +198,8 @@ func known(i stats.Interval) Interval {
 	return out
 }
 
-// RelativeError is half the width of a metric's interval over its mean; infinite where one of them is not known, or
-// the mean is 0.
+// RelativeError returns half the width of a metric's confidence interval divided by its mean. It
+// returns +Inf if the metric or its interval is unknown, or if the mean is 0.
 func (s *Set) RelativeError(metric string) float64 {
 	m, found := s.Metric(metric)
 	if !found {

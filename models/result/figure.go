@@ -6,16 +6,16 @@ import (
 	"strconv"
 )
 
-// A Figure is a value in base units (seconds, bytes, records, ratios 0..1); NaN,
-// which is null in JSON, where there is none. An infinite one is null as well.
+// A Figure is a number in base units (seconds, bytes, records, or a ratio in [0, 1]). NaN means
+// that there is no value. NaN and infinities are encoded as null in JSON.
 type Figure float64
 
-// MarshalJSON writes the shortest decimal that reads back as n.
+// MarshalJSON encodes n as the shortest decimal that parses back to the same value.
 func (n Figure) MarshalJSON() ([]byte, error) {
 	return appendFigure(nil, float64(n)), nil
 }
 
-// UnmarshalJSON reads a number, or NaN for null.
+// UnmarshalJSON decodes a number. It decodes null as NaN.
 func (n *Figure) UnmarshalJSON(text []byte) error {
 	if string(text) == "null" {
 		*n = Figure(math.NaN())
@@ -29,8 +29,8 @@ func (n *Figure) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// Known reports whether there is a number.
+// Known reports whether n has a value, that is, whether it is not NaN.
 func (n Figure) Known() bool { return !math.IsNaN(float64(n)) }
 
-// NoFigure is no number.
-func NoFigure() Figure { return Figure(math.NaN()) }
+// UnknownFigure returns a Figure without a value (NaN).
+func UnknownFigure() Figure { return Figure(math.NaN()) }

@@ -6,77 +6,79 @@ import (
 	"strings"
 )
 
-// A Guarantee is one thing that settings, placement and racks alone promise, whatever a run
-// does; at level 0 they do not, and its words say what that costs.
+// A Guarantee is a property that follows from the settings, replica placement and racks alone,
+// whatever happens in a run. At Level 0 the property does not hold, and Words describes the
+// consequence.
 type Guarantee struct {
-	Kind string `json:"kind"` // a stable name: copies
-	// Subjects are all of whom it says the same, as in "playback → events". A * stands for the
-	// numbers of names that are alike.
+	Kind string `json:"kind"` // stable identifier, such as "copies"
+	// Subjects lists everything that the guarantee applies to, such as "playback → events". Names
+	// that differ only in a number are collapsed into one, with * in place of the number.
 	Subjects []string `json:"subjects"`
-	Level    int      `json:"level"` // more is better
+	Level    int      `json:"level"` // strength of the guarantee; higher is better
 	Words    string   `json:"words"`
-	Settings []string `json:"settings"` // that it follows from, as in acks=all
+	Settings []string `json:"settings"` // settings that the guarantee follows from, such as acks=all
 }
 
-// Subject is whom it speaks of, in a few words.
-func (g *Guarantee) Subject() string { return fewOf(g.Subjects) }
+// Subject returns an abbreviated list of what the guarantee applies to.
+func (g *Guarantee) Subject() string { return abbreviateList(g.Subjects) }
 
-// Why is the rule with its settings.
+// Why returns the settings that the guarantee follows from, separated by commas.
 func (g *Guarantee) Why() string { return strings.Join(g.Settings, ", ") }
 
-// InShort is what it promises in a few words, and whether that is kept.
-func (g *Guarantee) InShort() (promise string, kept bool) {
-	some := func(what string) string {
+// Summary returns the guarantee in a few words and reports whether it holds.
+func (g *Guarantee) Summary() (promise string, holds bool) {
+	countOf := func(noun string) string {
 		switch g.Level {
 		case 0:
-			return "a " + what
+			return "a " + noun
 		case 1:
-			return "1 " + what
+			return "1 " + noun
 		}
-		return fmt.Sprintf("%d %ss", g.Level, what)
+		return fmt.Sprintf("%d %ss", g.Level, noun)
 	}
-	kept = g.Level > 0
+	holds = g.Level > 0
 	switch g.Kind {
 	case "copies":
 		return fmt.Sprintf("%d replicas of each acknowledged record", max(2, g.Level)), g.Level > 1
 	case "racks.lost":
-		return "no loss with " + some("rack") + " gone", kept
+		return "no loss with " + countOf("rack") + " gone", holds
 	case "brokers.away":
-		return "writes with " + some("broker") + " down", kept
+		return "writes with " + countOf("broker") + " down", holds
 	case "racks.away":
-		return "writes with " + some("rack") + " down", kept
+		return "writes with " + countOf("rack") + " down", holds
 	case "on_disk":
 		return "no loss by a power cut", g.Level > 1
 	case "clean_leaders":
-		return "clean elections", kept
+		return "clean elections", holds
 	case "no_duplicates":
-		return "no duplicates by retries", kept
+		return "no duplicates by retries", holds
 	case "in_order":
-		return "order within a partition", kept
+		return "order within a partition", holds
 	case "none_skipped":
-		return "nothing skipped when a consumer dies", kept
+		return "nothing skipped when a consumer dies", holds
 	case "from_positions":
 		return "new partitions read from their beginning", g.Level > 1
 	}
-	return g.Words, kept
+	return g.Words, holds
 }
 
-// fewOf are the first of some names, and how many more there are.
-func fewOf(names []string) string {
-	const most = 3
-	if len(names) <= most {
+// abbreviateList joins names with commas. It cuts a long list short with "and N more".
+func abbreviateList(names []string) string {
+	const maxShown = 3
+	if len(names) <= maxShown {
 		return strings.Join(names, ", ")
 	}
-	return strings.Join(names[:most-1], ", ") + " and " + Number(float64(len(names)-most+1)) + " more"
+	return strings.Join(names[:maxShown-1], ", ") + " and " + FormatNumber(float64(len(names)-maxShown+1)) + " more"
 }
 
-// Confirmations say whether there are producers that wait for an acknowledgement, and such that do not (acks=0).
-func (s *Set) Confirmations() (answered, unanswered bool) {
+// AckModes reports whether any producer waits for acknowledgements, and whether any producer does
+// not (acks=0).
+func (s *Set) AckModes() (withAcks, withoutAcks bool) {
 	for _, g := range s.Guarantees {
 		if g.Kind == "copies" {
-			none := slices.Contains(g.Settings, "acks=0")
-			answered, unanswered = answered || !none, unanswered || none
+			isAcksZero := slices.Contains(g.Settings, "acks=0")
+			withAcks, withoutAcks = withAcks || !isAcksZero, withoutAcks || isAcksZero
 		}
 	}
-	return answered, unanswered
+	return withAcks, withoutAcks
 }

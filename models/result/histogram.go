@@ -6,64 +6,67 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A Histogram is how everything that a distribution observed is spread: bin i
-// holds the share Shares[i] of it, from Edges[i] to Edges[i+1] in base units. The
-// first bin may have no width: so many observations are exactly 0.
+// A Histogram bins all observations of a distribution metric. Bin i covers Edges[i] to Edges[i+1],
+// in base units, and holds the fraction Shares[i] of the observations. The first bin may have zero
+// width; it then holds the observations that are exactly 0.
 type Histogram struct {
-	Edges  []float64 // ascending, one more than Shares
-	Shares []float64 // their sum is 1
+	Edges  []float64 // bin boundaries in ascending order; one more than len(Shares)
+	Shares []float64 // fraction of the observations in each bin; they sum to 1
 }
 
-// Limits of a histogram's bins. A sketch knows a value to 1/256 of it, so a bin is
-// at least bucketsPerBin times as wide, and edges within buckets move little.
+// Limits on histogram bins. A sketch stores a value with a relative error of 1/256. A bin is at
+// least bucketsPerBin times as wide as that error, so an edge that falls inside a sketch bucket
+// causes little distortion.
 const (
-	mostBins      = 60
-	bucketsPerBin = 4
-	sketchError   = 1. / 256
-	// wide is from which ratio of greatest to least value on bins grow with the value.
-	wide = 20
+	maxBins             = 60
+	bucketsPerBin       = 4
+	sketchRelativeError = 1. / 256
+	// logScaleRatio is the ratio of the largest to the smallest positive value above which bins are
+	// logarithmic.
+	logScaleRatio = 20
 )
 
-// histogramOf bins a sketch whose units are 1/scale base units; nil when it is empty.
-func histogramOf(s *stats.Sketch, scale float64) *Histogram {
+// newHistogram bins a sketch that has scale units per base unit. It returns nil if the sketch is
+// empty.
+func newHistogram(s *stats.Sketch, scale float64) *Histogram {
 	total := float64(s.Count())
 	if total == 0 {
 		return nil
 	}
 	var h Histogram
-	var low, zero float64 // the least value above 0, and the weight of 0
+	var low, zeroWeight float64 // the smallest positive value, and the total weight of zeros
 	for b := range s.Buckets() {
 		if b.High > 0 {
 			low = max(float64(b.Low), 1)
 			break
 		}
-		zero = float64(b.Weight)
+		zeroWeight = float64(b.Weight)
 	}
 	high := float64(s.Max())
-	if low == 0 { // nothing but 0
+	if low == 0 { // all observations are 0
 		return &Histogram{Edges: []float64{0, 0}, Shares: []float64{1}}
 	}
-	logarithmic := high > wide*low
+	logarithmic := high > logScaleRatio*low
 	switch {
-	case zero > 0 && logarithmic:
-		h.Edges, h.Shares = append(h.Edges, 0), append(h.Shares, zero/total)
-	case zero > 0:
+	case zeroWeight > 0 && logarithmic:
+		h.Edges, h.Shares = append(h.Edges, 0), append(h.Shares, zeroWeight/total)
+	case zeroWeight > 0:
 		low = 0
 	}
 	first := len(h.Shares)
 	edges := binEdges(low, high, logarithmic)
 	h.Edges = append(h.Edges, edges...)
 	h.Shares = append(h.Shares, make([]float64, len(edges)-1)...)
-	at := 0
+	bin := 0
 	for b := range s.Buckets() {
 		if b.High == 0 && first > 0 {
 			continue
 		}
 		middle := (float64(b.Low) + float64(b.High)) / 2
-		for at+2 < len(edges) && middle >= edges[at+1] {
-			at++
+		for bin+2 < len(edges) && middle >= edges[bin+1] {
+			bin++
 		}
-		h.Shares[first+at] += float64(b.Weight) / total
+		h.Shares[first+bin] += float64(b.Weight) / total
 	}
 	for i := range h.Edges {
 		h.Edges[i] /= scale
@@ -71,23 +74,24 @@ func histogramOf(s *stats.Sketch, scale float64) *Histogram {
 	return &h
 }
 
-// binEdges divides low … high into bins of equal width, or of equal ratio.
+// binEdges divides the range from low to high into bins of equal width or, if logarithmic is set,
+// of equal ratio.
 func binEdges(low, high float64, logarithmic bool) []float64 {
 	if high <= low {
 		return []float64{low, high}
 	}
-	width := high * sketchError * bucketsPerBin
-	n := math.Min(mostBins, (high-low)/math.Max(width, 1)) // whole units are not divided
+	width := high * sketchRelativeError * bucketsPerBin
+	n := math.Min(maxBins, (high-low)/math.Max(width, 1)) // a bin is at least one sketch unit wide
 	if logarithmic {
-		n = mostBins
+		n = maxBins
 	}
 	bins := max(int(n), 1)
 	edges := []float64{low}
 	for i := 1; i < bins; i++ {
-		part := float64(i) / float64(bins)
-		edge := low + part*(high-low)
+		fraction := float64(i) / float64(bins)
+		edge := low + fraction*(high-low)
 		if logarithmic {
-			edge = low * math.Pow(high/low, part)
+			edge = low * math.Pow(high/low, fraction)
 		}
 		if edge = math.Round(edge); edge > edges[len(edges)-1] && edge < high {
 			edges = append(edges, edge)

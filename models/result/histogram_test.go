@@ -8,17 +8,17 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 )
 
-// TestHistogramsHoldEverythingOnce: bins cover all that was observed, each
-// observation is in one of them, whole numbers are not divided, what is exactly 0
-// has a bin of its own where the bins grow with the value, and few bins suffice.
-func TestHistogramsHoldEverythingOnce(t *testing.T) {
+// TestHistogramCountsEachObservationOnce checks that the bins cover all observations, that each
+// observation is in exactly one bin, that bins of integers are at least 1 wide, that zeros get
+// their own bin on a logarithmic scale, and that the number of bins stays small.
+func TestHistogramCountsEachObservationOnce(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name   string
-		metric string
-		values []int64
-		bins   int       // at most
-		edges  []float64 // nil: not looked at
+		name    string
+		metric  string
+		values  []int64
+		maxBins int
+		edges   []float64 // expected bin edges; nil skips the check
 	}{
 		{"one value", "lag.records", []int64{7}, 1, []float64{7, 7}},
 		{"nothing but zero", "lag.records", []int64{0, 0}, 1, []float64{0, 0}},
@@ -29,38 +29,38 @@ func TestHistogramsHoldEverythingOnce(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			s := resulttest.Set(t, resulttest.Header(), resulttest.NewRun().Distribution(c.metric, c.values...))
-			h := metricOf(t, s, c.metric).Histogram
+			s := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Distribution(c.metric, c.values...))
+			h := mustMetric(t, s, c.metric).Histogram
 			sum := 0.0
 			for _, share := range h.Shares {
 				sum += share
 			}
-			// Sums of a few shares differ from 1 by rounding only.
-			if math.Abs(sum-1) > 1e-12 || len(h.Edges) != len(h.Shares)+1 || len(h.Shares) > c.bins || !slices.IsSorted(h.Edges) {
+			// The tolerance only allows for rounding errors in the sum of the shares.
+			if math.Abs(sum-1) > 1e-12 || len(h.Edges) != len(h.Shares)+1 || len(h.Shares) > c.maxBins || !slices.IsSorted(h.Edges) {
 				t.Errorf("%d bins that hold %v: %+v", len(h.Shares), sum, h)
 			}
 			if c.edges != nil && !slices.Equal(h.Edges, c.edges) {
 				t.Errorf("edges %v, want %v", h.Edges, c.edges)
 			}
-			m := metricOf(t, s, c.metric)
+			m := mustMetric(t, s, c.metric)
 			if first, last := h.Edges[0], h.Edges[len(h.Edges)-1]; first != m.Quantiles[0].Value || last != m.Quantiles[len(m.Quantiles)-1].Value {
 				t.Errorf("the bins run from %v to %v, the observations from %+v", first, last, m.Quantiles)
 			}
 		})
 	}
-	empty := resulttest.Set(t, resulttest.Header(), resulttest.NewRun().Distribution("produce.latency"))
-	if h := metricOf(t, empty, "produce.latency").Histogram; h != nil {
+	empty := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Distribution("produce.latency"))
+	if h := mustMetric(t, empty, "produce.latency").Histogram; h != nil {
 		t.Errorf("a histogram of nothing: %+v", h)
 	}
 }
 
-// TestHistogramShares: ten latencies of 1 ms and thirty of 1 s lie in the first and in
-// the last of bins that grow with the value.
+// TestHistogramShares checks that ten latencies of 1 ms and thirty of 1 s fall into the first and
+// the last logarithmic bin.
 func TestHistogramShares(t *testing.T) {
 	t.Parallel()
 	values := slices.Concat(slices.Repeat([]int64{1e6}, 10), slices.Repeat([]int64{1e9}, 30))
-	s := resulttest.Set(t, resulttest.Header(), resulttest.NewRun().Distribution("produce.latency", values...))
-	h := metricOf(t, s, "produce.latency").Histogram
+	s := resulttest.NewSet(t, resulttest.SampleHeader(), resulttest.NewRunBuilder().Distribution("produce.latency", values...))
+	h := mustMetric(t, s, "produce.latency").Histogram
 	if n := len(h.Shares); n != 60 || h.Shares[0] != 0.25 || h.Shares[n-1] != 0.75 {
 		t.Errorf("shares %v", h.Shares)
 	}

@@ -10,40 +10,43 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An Incident is one that a day took its times from.
+// An Incident is a fault that was simulated with the batch model to give the flow model its outage
+// durations.
 type Incident struct {
-	What  string  // breaks: "a broker dies"
-	Rate  float64 // simulated records a second and partition; 0: times do not depend on it
-	Key   string  // all that was simulated, which no other has
-	Draws []Draw  // by number
-	Words string  // of a part that an earlier release wrote: all that it says
+	What  string  // the failure, such as "a broker dies"
+	Rate  float64 // simulated records per second per partition; 0 if the durations do not depend on the rate
+	Key   string  // unique key of the simulated configuration
+	Draws []Draw  // simulated samples, ordered by Draw.Number
+	Words string  // complete description; set only in part files written by older releases
 }
 
-// A Draw is what one simulated run of an incident did to partitions whose leader was hit: for how long
-// records waited for an acknowledgement, and for a reader; Forever where one never came.
+// A Draw is one simulated sample of an incident. For the partitions whose leader was hit, Writes is
+// how long records waited for an acknowledgement and Reads is how long they waited for a consumer.
+// Either is scenarios.Forever if the wait never ended.
 type Draw struct {
 	Number        int
 	Writes, Reads time.Duration
 }
 
-// IncidentWords say what a day's times were taken from, each incident once, whichever of its runs drew it.
-func IncidentWords(incidents []Incident) []string {
+// DescribeIncidents describes the incidents that the flow model took its outage durations from.
+// Each incident appears once, even if several runs sampled it.
+func DescribeIncidents(incidents []Incident) []string {
 	incidents = slices.Clone(incidents)
 	slices.SortStableFunc(incidents, func(a, b Incident) int {
 		return cmp.Or(cmp.Compare(a.What, b.What), cmp.Compare(a.Rate, b.Rate), cmp.Compare(a.Key, b.Key))
 	})
-	var words []string
+	var descriptions []string
 	for len(incidents) > 0 {
-		all, n := incidents[0], 1
-		for ; n < len(incidents) && incidents[n].Key == all.Key; n++ {
-			all.Draws = append(slices.Clip(all.Draws), incidents[n].Draws...)
+		merged, n := incidents[0], 1
+		for ; n < len(incidents) && incidents[n].Key == merged.Key; n++ {
+			merged.Draws = append(slices.Clip(merged.Draws), incidents[n].Draws...)
 		}
-		words, incidents = append(words, all.words()), incidents[n:]
+		descriptions, incidents = append(descriptions, merged.describe()), incidents[n:]
 	}
-	return words
+	return descriptions
 }
 
-func (i *Incident) words() string {
+func (i *Incident) describe() string {
 	if i.Words != "" {
 		return i.Words
 	}
@@ -51,20 +54,21 @@ func (i *Incident) words() string {
 	draws := slices.CompactFunc(i.Draws, func(a, b Draw) bool { return a.Number == b.Number })
 	text := i.What
 	if i.Rate > 0 {
-		text += " at " + Number(math.Round(i.Rate)) + " records/s a partition"
+		text += " at " + FormatNumber(math.Round(i.Rate)) + " records/s a partition"
 	}
 	return fmt.Sprintf("%s: no writes %s, no readers %s where it led; %d incidents simulated", text,
-		lasting(draws, func(d Draw) time.Duration { return d.Writes }), lasting(draws, func(d Draw) time.Duration { return d.Reads }), len(draws))
+		describeMeanDuration(draws, func(d Draw) time.Duration { return d.Writes }), describeMeanDuration(draws, func(d Draw) time.Duration { return d.Reads }), len(draws))
 }
 
-// lasting says how long something was on average, if it always had an end.
-func lasting(draws []Draw, of func(Draw) time.Duration) string {
+// describeMeanDuration describes the mean of a duration over all draws. It returns "from then on"
+// if the duration is infinite in any draw.
+func describeMeanDuration(draws []Draw, durationOf func(Draw) time.Duration) string {
 	sum := 0.0
 	for _, d := range draws {
-		if of(d) == scenario.Forever {
+		if durationOf(d) == scenario.Forever {
 			return "from then on"
 		}
-		sum += of(d).Seconds()
+		sum += durationOf(d).Seconds()
 	}
-	return "for " + Quantity(sum/float64(len(draws)), "s")
+	return "for " + FormatQuantity(sum/float64(len(draws)), "s")
 }

@@ -13,12 +13,13 @@ import (
 	"strings"
 )
 
-// WriteJSON writes the set as its JSON contract: equal sets give equal bytes.
+// WriteJSON writes the set in the documented JSON result format. Equal sets produce identical
+// bytes.
 func (s *Set) WriteJSON(w io.Writer) error {
 	var text bytes.Buffer
-	err := encodeTo(&text).Encode(s.file())
+	err := newJSONEncoder(&text).Encode(s.toFile())
 	if err == nil {
-		_, err = w.Write(inLines(text.Bytes()))
+		_, err = w.Write(indentJSON(text.Bytes()))
 	}
 	if err != nil {
 		return fmt.Errorf("writing the result: %w", err)
@@ -26,19 +27,19 @@ func (s *Set) WriteJSON(w io.Writer) error {
 	return nil
 }
 
-func encodeTo(w io.Writer) *json.Encoder {
+func newJSONEncoder(w io.Writer) *json.Encoder {
 	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false) // "<" is an operator here
+	encoder.SetEscapeHTML(false) // keep "<" readable in objective expressions
 	return encoder
 }
 
-// inLines lays JSON out for people and for diff: an object has one member a line, a list of numbers is one
-// line, and so are quantiles.
-func inLines(text []byte) []byte {
+// indentJSON formats compact JSON for reading and diffing. Each object member gets its own line,
+// but a list of numbers and a map of quantiles each stay on one line.
+func indentJSON(text []byte) []byte {
 	out := make([]byte, 0, len(text)*3/2)
 	depth := 0
 	for i := 0; i < len(text); i++ {
-		end := i + 1 // of what stands together
+		end := i + 1 // end of the current token
 		switch text[i] {
 		case '"':
 			for ; text[end] != '"'; end++ {
@@ -48,7 +49,7 @@ func inLines(text []byte) []byte {
 			}
 			end++
 		case '{', '[':
-			if isLine(text[i:]) {
+			if isSingleLineValue(text[i:]) {
 				end += bytes.IndexAny(text[i:], "]}")
 				out = append(out, bytes.ReplaceAll(bytes.ReplaceAll(text[i:end], []byte(","), []byte(", ")), []byte(":"), []byte(": "))...)
 				i = end - 1
@@ -57,12 +58,12 @@ func inLines(text []byte) []byte {
 			depth++
 		case '}', ']':
 			depth--
-			out = newLine(out, depth)
+			out = appendNewline(out, depth)
 		}
 		out = append(out, text[i:end]...)
 		switch text[i] {
 		case '{', '[', ',':
-			out = newLine(out, depth)
+			out = appendNewline(out, depth)
 		case ':':
 			out = append(out, ' ')
 		}
@@ -71,12 +72,14 @@ func inLines(text []byte) []byte {
 	return out
 }
 
-func newLine(out []byte, depth int) []byte {
+func appendNewline(out []byte, depth int) []byte {
 	return append(append(out, '\n'), strings.Repeat("  ", depth)...)
 }
 
-// isLine reports whether a list or an object is nothing, or numbers alone: quantiles have numbers for names too.
-func isLine(text []byte) bool {
+// isSingleLineValue reports whether the JSON array or object at the start of text is printed on one
+// line. That is the case if it is empty, an array that starts with neither a string nor an object,
+// or an object with numeric keys, such as quantiles.
+func isSingleLineValue(text []byte) bool {
 	switch text[1] {
 	case ']', '}':
 		return true
@@ -86,13 +89,13 @@ func isLine(text []byte) bool {
 	return text[1] != '{'
 }
 
-// numbers are a list of Figures.
+// numbers is a list of floats, each of which is encoded in JSON like a Figure.
 type numbers []float64
 
 // MarshalJSON implements json.Marshaler.
-func (all numbers) MarshalJSON() ([]byte, error) {
-	out := append(make([]byte, 0, 2+20*len(all)), '[')
-	for i, v := range all {
+func (list numbers) MarshalJSON() ([]byte, error) {
+	out := append(make([]byte, 0, 2+20*len(list)), '[')
+	for i, v := range list {
 		if i > 0 {
 			out = append(out, ',')
 		}
@@ -102,23 +105,23 @@ func (all numbers) MarshalJSON() ([]byte, error) {
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
-func (all *numbers) UnmarshalJSON(text []byte) error {
+func (list *numbers) UnmarshalJSON(text []byte) error {
 	var in []Figure
 	err := json.Unmarshal(text, &in)
-	*all = make(numbers, len(in))
+	*list = make(numbers, len(in))
 	for i, v := range in {
-		(*all)[i] = float64(v)
+		(*list)[i] = float64(v)
 	}
 	return err
 }
 
-// appendFigure writes the shortest decimal that reads back as v, without an exponent from 1e-6 up to 1e21 as
-// JavaScript does; null when v is not finite.
+// appendFigure appends the shortest decimal that parses back to v, or null if v is not finite. Like
+// JavaScript, it uses no exponent from 1e-6 up to 1e21.
 func appendFigure(out []byte, v float64) []byte {
 	switch a := math.Abs(v); {
 	case math.IsNaN(v) || math.IsInf(v, 0):
 		return append(out, "null"...)
-	case a == 0: // also -0
+	case a == 0: // also matches negative zero
 		return append(out, '0')
 	case a < 1e-6 || a >= 1e21:
 		return strconv.AppendFloat(out, v, 'e', -1, 64)
@@ -126,7 +129,7 @@ func appendFigure(out []byte, v float64) []byte {
 	return strconv.AppendFloat(out, v, 'f', -1, 64)
 }
 
-// members are an object's, in their order.
+// members holds the members of a JSON object and encodes them in slice order.
 type members[V any] []member[V]
 
 type member[V any] struct {
@@ -135,37 +138,37 @@ type member[V any] struct {
 }
 
 // MarshalJSON implements json.Marshaler.
-func (all members[V]) MarshalJSON() ([]byte, error) {
+func (list members[V]) MarshalJSON() ([]byte, error) {
 	var out bytes.Buffer
-	var problems []error
-	encoder := encodeTo(&out)
+	var errs []error
+	encoder := newJSONEncoder(&out)
 	out.WriteByte('{')
-	for i := range all {
+	for i := range list {
 		if i > 0 {
 			out.WriteByte(',')
 		}
-		problems = append(problems, encoder.Encode(all[i].name))
+		errs = append(errs, encoder.Encode(list[i].name))
 		out.WriteByte(':')
-		problems = append(problems, encoder.Encode(all[i].value))
+		errs = append(errs, encoder.Encode(list[i].value))
 	}
 	out.WriteByte('}')
-	return out.Bytes(), errors.Join(problems...)
+	return out.Bytes(), errors.Join(errs...)
 }
 
-// UnmarshalJSON implements json.Unmarshaler: they then stand in the order of their names.
-func (all *members[V]) UnmarshalJSON(text []byte) error {
+// UnmarshalJSON implements json.Unmarshaler. The decoded members are sorted by name.
+func (list *members[V]) UnmarshalJSON(text []byte) error {
 	var in map[string]V
 	err := json.Unmarshal(text, &in)
 	for _, name := range slices.Sorted(maps.Keys(in)) {
-		*all = append(*all, member[V]{name, in[name]})
+		*list = append(*list, member[V]{name, in[name]})
 	}
 	return err
 }
 
-// named finds a member.
-func (all members[V]) named(name string) (value V, found bool) {
-	if i := slices.IndexFunc(all, func(m member[V]) bool { return m.name == name }); i >= 0 {
-		return all[i].value, true
+// lookup returns the value of the member with the given name.
+func (list members[V]) lookup(name string) (value V, found bool) {
+	if i := slices.IndexFunc(list, func(m member[V]) bool { return m.name == name }); i >= 0 {
+		return list[i].value, true
 	}
 	return value, false
 }

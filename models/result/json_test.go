@@ -14,10 +14,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 )
 
-// sample is a set with something of everything.
-func sample(t *testing.T) *result.Set {
+// newSampleSet returns a Set that exercises most parts of the JSON format.
+func newSampleSet(t *testing.T) *result.Set {
 	t.Helper()
-	h := resulttest.Header()
+	h := resulttest.SampleHeader()
 	h.Seed = math.MaxUint64
 	h.Grid = result.Grid{Step: 250 * time.Millisecond, Count: 2}
 	h.About = result.About{
@@ -25,11 +25,11 @@ func sample(t *testing.T) *result.Set {
 		Duration: 40 * time.Second, Warmup: 5 * time.Second,
 		Faults: []result.Fault{
 			{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0"},
-			{At: 20 * time.Second, Until: result.NotHealed, Words: "disk loss: broker 2"},
+			{At: 20 * time.Second, Until: result.NoEndTime, Words: "disk loss: broker 2"},
 		},
 	}
-	run := func(lost float64) *resulttest.Run {
-		return resulttest.NewRun().
+	run := func(lost float64) *resulttest.RunBuilder {
+		return resulttest.NewRunBuilder().
 			Count("acked", 1000).Count("delivered", 1000-lost).Count("lost.acked", lost).
 			Value("loss.bound.acked", 50).
 			Value("lag.drain", math.NaN()).
@@ -38,19 +38,19 @@ func sample(t *testing.T) *result.Set {
 			Series("lag.records{group=g}", 3, math.NaN()).
 			Warn("fault 1 (broker_crash of \"leader of t-0\") was skipped: <none>")
 	}
-	s := resulttest.Set(t, h, run(0), run(7))
+	s := resulttest.NewSet(t, h, run(0), run(7))
 	s.Partial = true
 	s.Decisions = []result.Decision{
 		{At: 15 * time.Second, Group: "g", From: 1, To: 4, Wanted: 30, Saw: 30000, Each: true, Metric: "lag", Held: "policy"},
 		{At: 30500 * time.Millisecond, Group: "g", From: 4, To: 4, Wanted: 4, Saw: math.NaN()},
 	}
-	s.Years = &result.Years{
-		Effective: 6.5, Largest: 0.4, Latency: result.YearLatency{Median: 0.006, P99: 0.014},
+	s.Years = &result.YearlyResult{
+		Effective: 6.5, Largest: 0.4, Latency: result.BaselineLatency{Median: 0.006, P99: 0.014},
 		Span: 1, Sets: 12,
-		Parts: []result.YearPart{{Cause: "a broker freezes", Often: 12, Lost: "lost.acked", Records: 5000, CI95: result.Interval{Low: 4000, High: 6000}}},
-		Cases: []result.YearCase{{
+		Parts: []result.LossByCause{{Cause: "a broker freezes", Often: 12, Lost: "lost.acked", Records: 5000, CI95: result.Interval{Low: 4000, High: 6000}}},
+		Cases: []result.SensitivityCase{{
 			Name:  "high rates",
-			Acked: result.YearNines{Mean: 5.5, CI95: result.Interval{Low: 5.3, High: 5.7}}, EndToEnd: result.YearNines{Mean: math.NaN(), CI95: result.Interval{Low: 9, High: math.NaN()}},
+			Acked: result.NinesEstimate{Mean: 5.5, CI95: result.Interval{Low: 5.3, High: 5.7}}, EndToEnd: result.NinesEstimate{Mean: math.NaN(), CI95: result.Interval{Low: 9, High: math.NaN()}},
 			AnyLoss: 0.25, AnyLossCI95: result.Interval{Low: 0.2, High: 0.3},
 		}},
 	}
@@ -59,12 +59,12 @@ func sample(t *testing.T) *result.Set {
 			Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Limit: 5, Verdict: result.Fail, Observed: 2.4559,
 			CI95: result.Interval{Low: 1.5, High: math.NaN()}, Unit: "nines",
 		},
-		{Expression: "P(lag.time > 5 min) < 1 %", Metric: "lag.time", Limit: math.NaN(), Observed: math.NaN(), CI95: result.NoInterval(), Words: "no replication had anything to observe"},
+		{Expression: "P(lag.time > 5 min) < 1 %", Metric: "lag.time", Limit: math.NaN(), Observed: math.NaN(), CI95: result.UnknownInterval(), Words: "no replication had anything to observe"},
 	}
 	return s
 }
 
-func written(t *testing.T, s *result.Set) string {
+func mustWriteJSON(t *testing.T, s *result.Set) string {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteJSON(&b); err != nil {
@@ -75,7 +75,7 @@ func written(t *testing.T, s *result.Set) string {
 
 func TestJSONGolden(t *testing.T) {
 	t.Parallel()
-	got := written(t, sample(t))
+	got := mustWriteJSON(t, newSampleSet(t))
 	const path = "testdata/result.json"
 	if os.Getenv("GOLDEN") == "update" {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
@@ -91,58 +91,58 @@ func TestJSONGolden(t *testing.T) {
 	}
 }
 
-func TestJSONIsReadBackAndWrittenAlike(t *testing.T) {
+func TestJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	first := written(t, sample(t))
+	first := mustWriteJSON(t, newSampleSet(t))
 	s, err := result.Read(strings.NewReader(first))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if second := written(t, s); second != first {
+	if second := mustWriteJSON(t, s); second != first {
 		t.Errorf("read and written again:\n%s\nwas:\n%s", second, first)
 	}
-	m := metricOf(t, s, "produce.latency")
-	if e := s.Greatest(m); e.Value != 0.0025 || e.Replications != 2 {
+	m := mustMetric(t, s, "produce.latency")
+	if e := s.EstimateMax(m); e.Value != 0.0025 || e.Replications != 2 {
 		t.Errorf("greatest latency of a set read back: %+v", e)
 	}
-	if e := s.Quantile(m, 0.99); e.Replications != 2 || e.CI95.Known() {
+	if e := s.EstimateQuantile(m, 0.99); e.Replications != 2 || e.CI95.Known() {
 		t.Errorf("listed quantile of a set read back: %+v", e)
 	}
-	if e := s.Quantile(m, 0.123); e.Replications != 0 {
+	if e := s.EstimateQuantile(m, 0.123); e.Replications != 0 {
 		t.Errorf("a quantile that the file does not list: %+v", e)
 	}
-	if s.About.Faults[1].Until != result.NotHealed || s.Objectives[0].Limit != 5 || !math.IsNaN(s.Objectives[1].Limit) {
+	if s.About.Faults[1].Until != result.NoEndTime || s.Objectives[0].Limit != 5 || !math.IsNaN(s.Objectives[1].Limit) {
 		t.Errorf("read back as %+v, %+v", s.About, s.Objectives)
 	}
 	if h := m.Histogram; h == nil || h.Edges[0] != 0.0015 {
 		t.Errorf("the histogram is read back as %+v", h)
 	}
-	empty, err := result.Read(strings.NewReader(written(t, &result.Set{Header: resulttest.Header()})))
+	empty, err := result.Read(strings.NewReader(mustWriteJSON(t, &result.Set{Header: resulttest.SampleHeader()})))
 	if err != nil || len(empty.Metrics) != 0 {
 		t.Errorf("an empty set reads back as %+v, %v", empty, err)
 	}
 }
 
-func TestEqualRunsGiveEqualBytes(t *testing.T) {
+func TestJSONOutputIsDeterministic(t *testing.T) {
 	t.Parallel()
-	first := written(t, sample(t))
+	first := mustWriteJSON(t, newSampleSet(t))
 	for range 5 {
-		if again := written(t, sample(t)); again != first {
+		if again := mustWriteJSON(t, newSampleSet(t)); again != first {
 			t.Fatalf("differs:\n%s\n%s", again, first)
 		}
 	}
 }
 
-func TestReadSaysWhatIsWrong(t *testing.T) {
+func TestReadReportsInvalidFiles(t *testing.T) {
 	t.Parallel()
-	whole := written(t, sample(t))
+	valid := mustWriteJSON(t, newSampleSet(t))
 	for _, c := range []struct{ name, from, to, want string }{
-		{"nothing", whole, "", "not a result file: it is empty"},
-		{"half a file", whole, whole[:len(whole)/2], "not a result file: it ends too early"},
-		{"other text", whole, "records: 5", "not a result file: invalid character"},
-		{"other JSON", whole, `{"a": 1}`, "version or metrics is missing"},
-		{"a list", whole, `[]`, "not a result file"},
-		{"two files", whole, whole + whole, "something follows after its end"},
+		{"nothing", valid, "", "not a result file: it is empty"},
+		{"half a file", valid, valid[:len(valid)/2], "not a result file: it ends too early"},
+		{"other text", valid, "records: 5", "not a result file: invalid character"},
+		{"other JSON", valid, `{"a": 1}`, "version or metrics is missing"},
+		{"a list", valid, `[]`, "not a result file"},
+		{"two files", valid, valid + valid, "something follows after its end"},
 		{"an origin", `"simulated"`, `"guessed"`, `origin is "guessed"`},
 		{"a kind", `"kind": "ratio"`, `"kind": "rato"`, `the kind is "rato"`},
 		{"a verdict", `"verdict": "fail"`, `"verdict": "maybe"`, `the verdict is "maybe"`},
@@ -162,8 +162,8 @@ func TestReadSaysWhatIsWrong(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			broken := strings.Replace(whole, c.from, c.to, 1)
-			if broken == whole {
+			broken := strings.Replace(valid, c.from, c.to, 1)
+			if broken == valid {
 				t.Fatalf("the file has no %q", c.from)
 			}
 			_, err := result.Read(strings.NewReader(broken))
@@ -174,22 +174,23 @@ func TestReadSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// A fullDisk takes nothing.
-type fullDisk struct{}
+// A fullDiskWriter is an io.Writer that always fails.
+type fullDiskWriter struct{}
 
-var errFull = errors.New("no space left")
+var errDiskFull = errors.New("no space left")
 
-func (fullDisk) Write([]byte) (int, error) { return 0, errFull }
+func (fullDiskWriter) Write([]byte) (int, error) { return 0, errDiskFull }
 
-func TestWriteErrorsAreTold(t *testing.T) {
+func TestWriteJSONReturnsWriteError(t *testing.T) {
 	t.Parallel()
-	if err := sample(t).WriteJSON(fullDisk{}); !errors.Is(err, errFull) {
-		t.Errorf("error = %v, want %v", err, errFull)
+	if err := newSampleSet(t).WriteJSON(fullDiskWriter{}); !errors.Is(err, errDiskFull) {
+		t.Errorf("error = %v, want %v", err, errDiskFull)
 	}
 }
 
-// TestBytesDoNotDependOnWhoSumsUp: parts that are summed up in any order come out in theirs.
-func TestBytesDoNotDependOnWhoSumsUp(t *testing.T) {
+// TestJSONDoesNotDependOnAggregationOrder checks that the output is identical when chunks of
+// metrics are aggregated in reverse order.
+func TestJSONDoesNotDependOnAggregationOrder(t *testing.T) {
 	backwards := func(n int, do func(i int)) {
 		for i := n - 1; i >= 0; i-- {
 			do(i)
@@ -200,7 +201,7 @@ func TestBytesDoNotDependOnWhoSumsUp(t *testing.T) {
 	for _, name := range result.LedgerNames() {
 		r.Observations = append(r.Observations, result.Observation{Name: name, Observed: true})
 	}
-	for i := range 3000 { // several parts
+	for i := range 3000 { // enough metrics for several chunks
 		r.Observations = append(r.Observations, result.Observation{Name: fmt.Sprintf("produce.stall{topic=t%d}", i), Observed: true, Value: float64(i) / 7})
 		r.Series = append(r.Series, result.Series{Name: fmt.Sprintf("lag.records{group=g%d}", i), Values: []float64{float64(i), math.NaN()}})
 	}
@@ -208,7 +209,7 @@ func TestBytesDoNotDependOnWhoSumsUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	var one, other bytes.Buffer
-	if err := errors.Join(b.Set().WriteJSON(&one), b.SetBy(backwards).WriteJSON(&other)); err != nil {
+	if err := errors.Join(b.Set().WriteJSON(&one), b.SetWith(backwards).WriteJSON(&other)); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(one.Bytes(), other.Bytes()) {

@@ -2,13 +2,13 @@ package result
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
-// Kind says what a metric's values are, as the catalogue of metrics has it.
+// Kind is the type of a metric, as defined in the metric catalogue.
 type Kind = scenario.MetricKind
 
-// The kinds of a metric; the zero Kind is none of them.
+// The kinds of metrics. The zero Kind is invalid.
 const (
-	Count        = scenario.Count            // whole things, one value a replication
-	Gauge        = scenario.Gauge            // one value a replication
-	Ratio        = scenario.Ratio            // 0..1, a numerator and a denominator a replication
-	Distribution = scenario.DistributionKind // many values a replication
+	Count        = scenario.CountMetric        // one integer per replication
+	Gauge        = scenario.GaugeMetric        // one value per replication
+	Ratio        = scenario.RatioMetric        // one numerator and denominator per replication; the quotient is in [0, 1]
+	Distribution = scenario.DistributionMetric // many values per replication
 )

@@ -7,83 +7,84 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A summary makes metrics of what a Builder keeps, and remembers what it found out: a large
-// scenario has many columns of one value again and again, such as losses that never came up.
-type summary struct {
-	student stats.Student
-	same    map[uint64]figures  // of columns that are one value, by its bits
-	chances map[[2]int]Interval // by successes and trials
-	pooled  stats.Sketch        // memory for what a pool holds
+// A summarizer turns a Builder's columns into metrics. It caches results because a large scenario
+// has many identical constant columns, such as losses that are always 0.
+type summarizer struct {
+	student           stats.IntervalCalculator
+	constantColumns   map[uint64]sampleStats // statistics of constant columns, keyed by the bits of the value
+	binomialIntervals map[[2]int]Interval    // keyed by the numbers of successes and trials
+	scratchSketch     stats.Sketch           // reusable buffer for merging the sketches of a pool
 }
 
-// figures are what follows from one value a replication.
-type figures struct {
-	samples   []Column
+// sampleStats holds the statistics of a metric that has one value per replication.
+type sampleStats struct {
+	samples   []SampleColumn
 	quantiles []Quantile
 	mean      float64
 	ci95      Interval
 }
 
-// metric summarizes a column. Formulas: the interval of a mean is Student's t
-// over replications, that of a pooled ratio is the ratio of totals; the mean of
-// a distribution is a ratio of totals, Σ value·weight over Σ weight.
-func (c *column) metric(by *summary) Metric {
-	m := Metric{Name: c.name, Unit: c.unit, Kind: c.kind, Mean: math.NaN(), CI95: NoInterval(), Unfinished: c.unfinished}
+// summarize converts the column to a Metric. The interval of a mean is Student's t interval over
+// replications. A pooled ratio is a ratio of totals and has the corresponding interval. The mean of
+// a distribution is also a ratio of totals: Σ value·weight over Σ weight.
+func (c *metricColumn) summarize(sz *summarizer) Metric {
+	m := Metric{Name: c.name, Unit: c.unit, Kind: c.kind, Mean: math.NaN(), CI95: UnknownInterval(), Unfinished: c.unfinished}
 	switch c.kind {
 	case Count, Gauge:
-		f := by.figures(c.value)
+		f := sz.summarize(c.values)
 		m.Samples, m.Quantiles, m.Mean, m.CI95 = f.samples, f.quantiles, f.mean, f.ci95
 	case Ratio:
-		m.Samples = []Column{{"value", upToNow(c.value)}}
-		m.Quantiles = overReplications(c.value)
-		m.Mean, m.CI95 = ratioOfTotals(c.numerator, c.denominator, &by.student)
-		m.CI95 = m.CI95.within(1)
+		m.Samples = []SampleColumn{{"value", snapshot(c.values)}}
+		m.Quantiles = replicationQuantiles(c.values)
+		m.Mean, m.CI95 = ratioOfTotals(c.numerators, c.denominators, &sz.student)
+		m.CI95 = m.CI95.clamp(1)
 	case Distribution:
-		c.spread.metric(&m, by)
+		c.distribution.summarizeInto(&m, sz)
 	}
 	return m
 }
 
-// figures summarizes one value a replication.
-func (by *summary) figures(values []float64) figures {
-	value, one := oneValue(values)
-	if one {
-		if f, known := by.same[value]; known {
+// summarize computes the statistics of values, which has one element per replication.
+func (sz *summarizer) summarize(values []float64) sampleStats {
+	value, isConstant := constantBits(values)
+	if isConstant {
+		if f, cached := sz.constantColumns[value]; cached {
 			return f
 		}
 	}
-	f := figures{samples: []Column{{"value", upToNow(values)}}, quantiles: overReplications(values), mean: math.NaN(), ci95: NoInterval()}
-	if observed := Observed(values); len(observed) > 0 {
-		f.mean, f.ci95 = mean(observed), known(by.student.MeanInterval(observed, confidence))
+	f := sampleStats{samples: []SampleColumn{{"value", snapshot(values)}}, quantiles: replicationQuantiles(values), mean: math.NaN(), ci95: UnknownInterval()}
+	if observed := DropNaN(values); len(observed) > 0 {
+		f.mean, f.ci95 = meanOf(observed), fromStatsInterval(sz.student.MeanInterval(observed, confidenceLevel))
 		if slices.Min(observed) >= 0 {
-			f.ci95 = f.ci95.within(math.Inf(1)) // what is never negative has no negative mean
+			f.ci95 = f.ci95.clamp(math.Inf(1)) // non-negative values cannot have a negative mean
 		}
 	}
-	if one {
-		if by.same == nil {
-			by.same = map[uint64]figures{}
+	if isConstant {
+		if sz.constantColumns == nil {
+			sz.constantColumns = map[uint64]sampleStats{}
 		}
-		by.same[value] = f
+		sz.constantColumns[value] = f
 	}
 	return f
 }
 
-// chance is the interval of Clopper and Pearson for a probability that came true in k of n.
-func (by *summary) chance(k, n int) Interval {
-	i, known := by.chances[[2]int{k, n}]
-	if !known {
-		exact := stats.ClopperPearsonInterval(k, n, confidence)
+// binomialInterval returns the Clopper-Pearson interval for k successes in n trials.
+func (sz *summarizer) binomialInterval(k, n int) Interval {
+	i, cached := sz.binomialIntervals[[2]int{k, n}]
+	if !cached {
+		exact := stats.ClopperPearsonInterval(k, n, confidenceLevel)
 		i = Interval{exact.Low, exact.High}
-		if by.chances == nil {
-			by.chances = map[[2]int]Interval{}
+		if sz.binomialIntervals == nil {
+			sz.binomialIntervals = map[[2]int]Interval{}
 		}
-		by.chances[[2]int{k, n}] = i
+		sz.binomialIntervals[[2]int{k, n}] = i
 	}
 	return i
 }
 
-// oneValue returns the bits of the value that all values are, if they are one.
-func oneValue(values []float64) (value uint64, one bool) {
+// constantBits reports whether values is non-empty and all its elements are identical, and returns
+// the bits of that value.
+func constantBits(values []float64) (value uint64, isConstant bool) {
 	for i, v := range values {
 		if i == 0 {
 			value = math.Float64bits(v)
@@ -94,55 +95,55 @@ func oneValue(values []float64) (value uint64, one bool) {
 	return value, len(values) > 0
 }
 
-func (d *spread) metric(m *Metric, by *summary) {
-	m.Samples = []Column{
-		{"p50", upToNow(d.p50)},
-		{"p99", upToNow(d.p99)},
-		{"max", upToNow(d.max)},
-		{"mean", upToNow(d.mean)},
+func (d *distributionStats) summarizeInto(m *Metric, sz *summarizer) {
+	m.Samples = []SampleColumn{
+		{"p50", snapshot(d.p50)},
+		{"p99", snapshot(d.p99)},
+		{"max", snapshot(d.max)},
+		{"mean", snapshot(d.mean)},
 	}
-	all := &by.pooled
-	all.Reset()
-	d.pool.addTo(all)
-	if all.Count() == 0 {
+	merged := &sz.scratchSketch
+	merged.Reset()
+	d.sketches.mergeInto(merged)
+	if merged.Count() == 0 {
 		return
 	}
-	shares := pooledQuantiles()
-	m.Quantiles = make([]Quantile, len(shares))
-	for i, value := range all.Quantiles(shares) {
-		m.Quantiles[i] = Quantile{P: shares[i], Value: value / d.scale}
+	levels := pooledQuantileLevels()
+	m.Quantiles = make([]Quantile, len(levels))
+	for i, value := range merged.Quantiles(levels) {
+		m.Quantiles[i] = Quantile{P: levels[i], Value: value / d.unitsPerBase}
 	}
-	m.Histogram = histogramOf(all, d.scale)
-	_, m.CI95 = ratioOfTotals(d.sum, d.weight, &by.student)
-	m.Mean = all.Mean() / d.scale
-	m.CI95 = m.CI95.within(math.Inf(1)) // sketches hold nothing negative
-	m.spread = &spread{min: upToNow(d.min), mean: upToNow(d.mean), scale: d.scale, pool: d.pool.clone()}
+	m.Histogram = newHistogram(merged, d.unitsPerBase)
+	_, m.CI95 = ratioOfTotals(d.weightedSums, d.totalWeights, &sz.student)
+	m.Mean = merged.Mean() / d.unitsPerBase
+	m.CI95 = m.CI95.clamp(math.Inf(1)) // sketches hold no negative values
+	m.distribution = &distributionStats{min: snapshot(d.min), mean: snapshot(d.mean), unitsPerBase: d.unitsPerBase, sketches: d.sketches.clone()}
 }
 
-// pooledQuantiles are those that a distribution's quantiles list.
-func pooledQuantiles() []float64 {
+// pooledQuantileLevels returns the quantile levels that are reported for a distribution metric.
+func pooledQuantileLevels() []float64 {
 	return []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 0.9999, 1}
 }
 
-// overReplications are the quantiles of one value a replication: each is the
-// least value that the share P of replications does not exceed.
-func overReplications(values []float64) []Quantile {
-	observed := Observed(values) // a copy
+// replicationQuantiles returns the quantiles of values, which has one element per replication. The
+// P-quantile is the smallest value that a share P of the replications does not exceed.
+func replicationQuantiles(values []float64) []Quantile {
+	observed := DropNaN(values) // Observed returns a copy, so sorting it is safe
 	if len(observed) == 0 {
 		return nil
 	}
 	slices.Sort(observed)
-	shares := [...]float64{0, 0.05, 0.25, 0.5, 0.75, 0.95, 1}
-	out := make([]Quantile, len(shares))
-	for i, p := range shares {
+	levels := [...]float64{0, 0.05, 0.25, 0.5, 0.75, 0.95, 1}
+	out := make([]Quantile, len(levels))
+	for i, p := range levels {
 		out[i] = Quantile{P: p, Value: stats.SortedQuantile(observed, p)}
 	}
 	return out
 }
 
-// ratioOfTotals is Σ numerators over Σ denominators with its interval, over
-// the replications whose denominator is not 0.
-func ratioOfTotals(numerators, denominators []float64, student *stats.Student) (float64, Interval) {
+// ratioOfTotals returns Σ numerators / Σ denominators and its confidence interval. It skips
+// replications whose denominator is 0.
+func ratioOfTotals(numerators, denominators []float64, student *stats.IntervalCalculator) (float64, Interval) {
 	var y, x []float64
 	for i, d := range denominators {
 		if d > 0 {
@@ -150,12 +151,12 @@ func ratioOfTotals(numerators, denominators []float64, student *stats.Student) (
 		}
 	}
 	if len(x) == 0 {
-		return math.NaN(), NoInterval()
+		return math.NaN(), UnknownInterval()
 	}
-	return total(y) / total(x), known(student.RatioInterval(y, x, confidence))
+	return sumOf(y) / sumOf(x), fromStatsInterval(student.RatioInterval(y, x, confidenceLevel))
 }
 
-func total(values []float64) float64 {
+func sumOf(values []float64) float64 {
 	sum := 0.0
 	for _, v := range values {
 		sum += v
@@ -163,7 +164,8 @@ func total(values []float64) float64 {
 	return sum
 }
 
-func mean(values []float64) float64 { return total(values) / float64(len(values)) }
+func meanOf(values []float64) float64 { return sumOf(values) / float64(len(values)) }
 
-// upToNow are the values that are there; a Builder that goes on only appends others behind them.
-func upToNow(values []float64) []float64 { return slices.Clip(values) }
+// snapshot returns the current values without copying them. This is safe because a Builder only
+// ever appends to its slices.
+func snapshot(values []float64) []float64 { return slices.Clip(values) }

@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// SplitName splits a metric's name from its labels: lag.records{group=g} is
-// "lag.records" and "{group=g}". Without labels the second part is empty.
+// SplitName splits a metric name into its base name and its labels: lag.records{group=g} becomes
+// "lag.records" and "{group=g}". labels is empty if the name has none.
 func SplitName(name string) (base, labels string) {
 	if i := strings.IndexByte(name, '{'); i >= 0 {
 		return name[:i], name[i:]
@@ -16,7 +16,7 @@ func SplitName(name string) (base, labels string) {
 	return name, ""
 }
 
-// Names of metrics that the ledger's rules speak of (docs/contract.md).
+// Names of the metrics used in record accounting and durability estimates (docs/contract.md).
 const (
 	recordsGenerated = "records.generated"
 	recordsAcked     = "records.acked"
@@ -31,19 +31,20 @@ const (
 	ninesSuffix        = ".nines"
 )
 
-// LostNames are the counts that are the ends of a record that is not delivered.
-func LostNames() []string { return namesUnder("records.lost.") }
+// LostNames returns the names of the metrics that count lost records, one for each kind of loss.
+func LostNames() []string { return metricNamesWithPrefix("records.lost.") }
 
-// LedgerNames are the counts of the ledger in the order in which a person reads
-// them: what was offered, its ends, and the counts that overlap with these. Every run has them.
+// LedgerNames returns the names of the record counts that every run reports, in display order:
+// generated records, their outcomes, and then the counts that overlap with those outcomes.
 func LedgerNames() []string {
-	return slices.DeleteFunc(namesUnder("records."), func(name string) bool { return slices.Contains(FailureNames(), name) })
+	return slices.DeleteFunc(metricNamesWithPrefix("records."), func(name string) bool { return slices.Contains(ProcessingFailureNames(), name) })
 }
 
-// FailureNames are the counts of records whose processing fails. Only runs have them in which some may.
-func FailureNames() []string { return []string{"records.retried", "records.dead_lettered"} }
+// ProcessingFailureNames returns the names of the metrics that count records whose processing
+// failed. They have values only in runs where processing can fail.
+func ProcessingFailureNames() []string { return []string{"records.retried", "records.dead_lettered"} }
 
-func namesUnder(prefix string) (names []string) {
+func metricNamesWithPrefix(prefix string) (names []string) {
 	for _, m := range scenario.Metrics() {
 		if strings.HasPrefix(m.Name, prefix) {
 			names = append(names, m.Name)

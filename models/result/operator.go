@@ -9,19 +9,19 @@ type fileStep struct {
 	Step  string `json:"step"`
 }
 
-func fileSteps(log []operator.Entry) (steps []fileStep) {
+func encodeOperatorLog(log []operator.Entry) (steps []fileStep) {
 	for _, e := range log {
 		steps = append(steps, fileStep{Figure(e.At.Seconds()), e.Goal, e.State, e.Step})
 	}
 	return steps
 }
 
-func (f *fileSet) operator(p *problems) (log []operator.Entry) {
+func (f *fileSet) decodeOperatorLog(errs *decodeErrors) (log []operator.Entry) {
 	for i, s := range f.Operator {
 		if !(s.At >= 0) {
-			p.addf("operator: step %d is at %v", i+1, s.At)
+			errs.addf("operator: step %d is at %v", i+1, s.At)
 		}
-		log = append(log, operator.Entry{At: duration(s.At), Goal: s.Goal, State: s.State, Step: s.Step})
+		log = append(log, operator.Entry{At: secondsToDuration(s.At), Goal: s.Goal, State: s.State, Step: s.Step})
 	}
 	return log
 }

@@ -13,14 +13,14 @@ import (
 	"time"
 )
 
-// Read reads a Set that WriteJSON wrote; writing it again gives the same bytes.
-// Members that it does not know are skipped, so that files of later versions can
-// be read. All that is wrong with the file is in the error.
+// Read parses a Set written by WriteJSON. Writing the result again produces identical bytes.
+// Unknown JSON members are ignored, so files from later versions can be read. The returned error
+// lists every problem in the file.
 func Read(r io.Reader) (*Set, error) {
 	decoder := json.NewDecoder(r)
 	var f fileSet
 	if err := decoder.Decode(&f); err != nil {
-		return nil, fmt.Errorf("this is not a result file: %w", plain(err))
+		return nil, fmt.Errorf("this is not a result file: %w", simplifyDecodeError(err))
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
 		return nil, errors.New("this is not a result file: something follows after its end")
@@ -28,16 +28,17 @@ func Read(r io.Reader) (*Set, error) {
 	if f.Part > 0 {
 		return nil, errors.New("this is a part of a run; `kafkasim merge` makes the result of all parts")
 	}
-	p := problems{}
-	s := f.set(&p)
-	if err := errors.Join(p...); err != nil {
+	errs := decodeErrors{}
+	s := f.decodeSet(&errs)
+	if err := errors.Join(errs...); err != nil {
 		return nil, fmt.Errorf("the result file is damaged: %w", err)
 	}
 	return s, nil
 }
 
-// plain says in words what the decoder means by its commonest errors.
-func plain(err error) error {
+// simplifyDecodeError replaces the JSON decoder's end-of-file errors with messages that a user can
+// understand.
+func simplifyDecodeError(err error) error {
 	switch {
 	case errors.Is(err, io.EOF):
 		return errors.New("it is empty")
@@ -47,13 +48,13 @@ func plain(err error) error {
 	return err
 }
 
-// The forms of the file's objects.
+// The file* types mirror the objects in a JSON result file.
 type (
 	fileSet struct {
-		Part         int                   `json:"part,omitempty"` // of a file that package part wrote
+		Part         int                   `json:"part,omitempty"` // non-zero only in files written by package part
 		Version      *string               `json:"version"`
 		Origin       Origin                `json:"origin"`
-		Plane        string                `json:"plane"`
+		Model        string                `json:"plane"`
 		Scenario     string                `json:"scenario"`
 		About        *fileAbout            `json:"about,omitempty"`
 		SpecSHA256   string                `json:"spec_sha256"`
@@ -78,55 +79,56 @@ type (
 		Alerts []Alert `json:"alerts,omitempty"`
 	}
 	fileMetric struct {
-		Unit       string            `json:"unit"`
-		Kind       string            `json:"kind"`
-		Mean       Figure            `json:"mean"`
-		CI95       numbers           `json:"ci95"`
-		Bound      bool              `json:"bound,omitempty"`
-		Unfinished Unfinished        `json:"unfinished,omitzero"`
-		Quantiles  map[string]Figure `json:"quantiles"`
-		Histogram  *fileHistogram    `json:"histogram,omitempty"`
-		Samples    members[numbers]  `json:"samples"`
+		Unit         string            `json:"unit"`
+		Kind         string            `json:"kind"`
+		Mean         Figure            `json:"mean"`
+		CI95         numbers           `json:"ci95"`
+		IsLowerBound bool              `json:"bound,omitempty"`
+		Unfinished   Unfinished        `json:"unfinished,omitzero"`
+		Quantiles    map[string]Figure `json:"quantiles"`
+		Histogram    *fileHistogram    `json:"histogram,omitempty"`
+		Samples      members[numbers]  `json:"samples"`
 	}
 	fileHistogram struct {
 		Edges  numbers `json:"edges"`
 		Shares numbers `json:"shares"`
 	}
 	fileAbout struct {
-		Description string      `json:"description"`
-		Duration    Figure      `json:"duration"`
-		Warmup      Figure      `json:"warmup"`
-		Begins      string      `json:"begins,omitempty"`
-		RecordSize  Figure      `json:"record_size,omitempty"`
-		Compression string      `json:"compression,omitempty"`
-		Settings    string      `json:"settings,omitempty"`
-		Faults      []fileFault `json:"faults"`
-		Random      []string    `json:"random_faults,omitempty"`
-		Doubts      []string    `json:"doubts,omitempty"`
-		Overrides   []string    `json:"overrides"`
-		Text        string      `json:"text"`
+		Description  string      `json:"description"`
+		Duration     Figure      `json:"duration"`
+		Warmup       Figure      `json:"warmup"`
+		StartTime    string      `json:"begins,omitempty"`
+		RecordSize   Figure      `json:"record_size,omitempty"`
+		Compression  string      `json:"compression,omitempty"`
+		Settings     string      `json:"settings,omitempty"`
+		Faults       []fileFault `json:"faults"`
+		RandomFaults []string    `json:"random_faults,omitempty"`
+		Caveats      []string    `json:"doubts,omitempty"`
+		Overrides    []string    `json:"overrides"`
+		Text         string      `json:"text"`
 	}
 	fileFault struct {
-		At    Figure `json:"at"`
-		Until Figure `json:"until"`
-		Words string `json:"words"`
+		At          Figure `json:"at"`
+		Until       Figure `json:"until"`
+		Description string `json:"words"`
 	}
 	fileObjective struct {
-		Expression string  `json:"expression"`
-		Metric     string  `json:"metric"`
-		Limit      *Figure `json:"limit"`
-		Verdict    string  `json:"verdict"`
-		Observed   Figure  `json:"observed"`
-		CI95       numbers `json:"ci95"`
-		Unit       string  `json:"unit"`
-		Words      string  `json:"words"`
-		Needs      int     `json:"needs,omitempty"`
+		Expression  string  `json:"expression"`
+		Metric      string  `json:"metric"`
+		Limit       *Figure `json:"limit"`
+		Verdict     string  `json:"verdict"`
+		Observed    Figure  `json:"observed"`
+		CI95        numbers `json:"ci95"`
+		Unit        string  `json:"unit"`
+		Explanation string  `json:"words"`
+		RunsNeeded  int     `json:"needs,omitempty"`
 	}
 	fileEntry struct {
 		Mean  Figure `json:"mean"`
 		Total Figure `json:"total"`
 	}
-	// fileSeries is a line or, under the name grid, the instants of all.
+	// fileSeries is one time series in a result file. The entry named "grid" instead holds the
+	// sample times that all series share.
 	fileSeries struct {
 		Start *Figure `json:"start,omitempty"`
 		Step  Figure  `json:"step,omitempty"`
@@ -137,15 +139,17 @@ type (
 	}
 )
 
-// problems collects what is wrong with a file.
-type problems []error
+// decodeErrors collects the problems found in a result file.
+type decodeErrors []error
 
-func (p *problems) addf(format string, args ...any) { *p = append(*p, fmt.Errorf(format, args...)) }
+func (errs *decodeErrors) addf(format string, args ...any) {
+	*errs = append(*errs, fmt.Errorf(format, args...))
+}
 
-func (f *fileSet) set(p *problems) *Set {
+func (f *fileSet) decodeSet(errs *decodeErrors) *Set {
 	s := &Set{
 		Header: Header{
-			Origin: f.Origin, Plane: f.Plane, Scenario: f.Scenario, SpecSHA256: f.SpecSHA256, Seed: f.Seed,
+			Origin: f.Origin, Plane: f.Model, Scenario: f.Scenario, SpecSHA256: f.SpecSHA256, Seed: f.Seed,
 			Approximations: f.Approximations,
 		},
 		Replications: f.Replications,
@@ -155,44 +159,44 @@ func (f *fileSet) set(p *problems) *Set {
 		Alerts:       f.Alerts,
 	}
 	if f.Version == nil || f.Metrics == nil {
-		p.addf("version or metrics is missing: is it a result of kafkasim?")
+		errs.addf("version or metrics is missing: is it a result of kafkasim?")
 		return nil
 	}
 	s.Version = *f.Version
 	if f.Origin != Simulated && f.Origin != Measured {
-		p.addf("origin is %q, not simulated or measured", f.Origin)
+		errs.addf("origin is %q, not simulated or measured", f.Origin)
 	}
 	if f.Replications < 0 {
-		p.addf("replications is %d", f.Replications)
+		errs.addf("replications is %d", f.Replications)
 	}
-	s.About = f.About.about(p)
+	s.About = f.About.decode(errs)
 	for _, name := range slices.Sorted(maps.Keys(f.Metrics)) {
-		s.Metrics = append(s.Metrics, f.metric(name, p))
+		s.Metrics = append(s.Metrics, f.decodeMetric(name, errs))
 	}
 	for _, o := range f.Objectives {
-		s.Objectives = append(s.Objectives, o.objective(p))
+		s.Objectives = append(s.Objectives, o.decode(errs))
 	}
-	f.ledger(s, p)
-	f.series(s, p)
-	f.fingerprints(s, p)
-	s.Decisions, s.Operator = f.decisions(p), f.operator(p)
+	f.decodeLedger(s, errs)
+	f.decodeSeries(s, errs)
+	f.decodeFingerprints(s, errs)
+	s.Decisions, s.Operator = f.decodeDecisions(errs), f.decodeOperatorLog(errs)
 	s.Guarantees = f.Guarantees
 	for i, g := range s.Guarantees {
 		if g.Kind == "" || len(g.Subjects) == 0 || g.Level < 0 {
-			p.addf("guarantees: number %d has no kind or no subject, or its level is below 0", i+1)
+			errs.addf("guarantees: number %d has no kind or no subject, or its level is below 0", i+1)
 		}
 	}
-	s.Cause = f.cause(p)
-	s.Years = f.years(p)
+	s.Cause = f.decodeCause(errs)
+	s.Years = f.decodeYears(errs)
 	return s
 }
 
-func (f *fileSet) metric(name string, p *problems) Metric {
+func (f *fileSet) decodeMetric(name string, errs *decodeErrors) Metric {
 	in := f.Metrics[name]
-	where := "metrics: " + name
+	location := "metrics: " + name
 	m := Metric{
-		Name: name, Unit: in.Unit, Mean: float64(in.Mean), Bound: in.Bound, Unfinished: in.Unfinished,
-		CI95: interval(in.CI95, where, p),
+		Name: name, Unit: in.Unit, Mean: float64(in.Mean), Bound: in.IsLowerBound, Unfinished: in.Unfinished,
+		CI95: decodeInterval(in.CI95, location, errs),
 	}
 	for _, k := range []Kind{Count, Gauge, Ratio, Distribution} {
 		if k.String() == in.Kind {
@@ -200,54 +204,54 @@ func (f *fileSet) metric(name string, p *problems) Metric {
 		}
 	}
 	if m.Kind == 0 {
-		p.addf("%s: the kind is %q, not count, gauge, ratio or distribution", where, in.Kind)
+		errs.addf("%s: the kind is %q, not count, gauge, ratio or distribution", location, in.Kind)
 		return m
 	}
 	for key, value := range in.Quantiles { // order: sorted below
 		q, err := strconv.ParseFloat(key, 64)
 		if err != nil || !(q >= 0 && q <= 1) {
-			p.addf("%s: the quantile %q is not a number from 0 to 1", where, key)
+			errs.addf("%s: the quantile %q is not a number from 0 to 1", location, key)
 			continue
 		}
 		m.Quantiles = append(m.Quantiles, Quantile{P: q, Value: float64(value)})
 	}
 	slices.SortFunc(m.Quantiles, func(a, b Quantile) int { return cmp.Compare(a.P, b.P) })
-	m.Histogram = in.Histogram.histogram(where, p)
-	for _, column := range sampleNames(m.Kind) {
-		values, found := in.Samples.named(column)
+	m.Histogram = in.Histogram.decode(location, errs)
+	for _, column := range sampleColumnNames(m.Kind) {
+		values, found := in.Samples.lookup(column)
 		if !found || len(values) != f.Replications {
-			p.addf("%s: samples.%s has %d values for %d replications", where, column, len(values), f.Replications)
+			errs.addf("%s: samples.%s has %d values for %d replications", location, column, len(values), f.Replications)
 		}
-		m.Samples = append(m.Samples, Column{column, values})
+		m.Samples = append(m.Samples, SampleColumn{column, values})
 	}
 	return m
 }
 
-// sampleNames are the columns of a kind of metric.
-func sampleNames(k Kind) []string {
+// sampleColumnNames returns the names of the per-replication sample columns for a kind of metric.
+func sampleColumnNames(k Kind) []string {
 	if k == Distribution {
 		return []string{"p50", "p99", "max", "mean"}
 	}
 	return []string{"value"}
 }
 
-func interval(ends numbers, where string, p *problems) Interval {
+func decodeInterval(ends numbers, location string, errs *decodeErrors) Interval {
 	if len(ends) != 2 {
-		p.addf("%s: ci95 has %d ends, not 2", where, len(ends))
-		return NoInterval()
+		errs.addf("%s: ci95 has %d ends, not 2", location, len(ends))
+		return UnknownInterval()
 	}
 	i := Interval{ends[0], ends[1]}
 	if i.Low > i.High {
-		p.addf("%s: ci95 ends below where it begins: %v, %v", where, i.Low, i.High)
+		errs.addf("%s: ci95 ends below where it begins: %v, %v", location, i.Low, i.High)
 	}
 	return i
 }
 
-func (o *fileObjective) objective(p *problems) ObjectiveResult {
-	where := fmt.Sprintf("objectives: %q", o.Expression)
+func (o *fileObjective) decode(errs *decodeErrors) ObjectiveResult {
+	location := fmt.Sprintf("objectives: %q", o.Expression)
 	v, found := parseVerdict(o.Verdict)
 	if !found {
-		p.addf("%s: the verdict is %q", where, o.Verdict)
+		errs.addf("%s: the verdict is %q", location, o.Verdict)
 	}
 	limit := math.NaN()
 	if o.Limit != nil {
@@ -255,60 +259,60 @@ func (o *fileObjective) objective(p *problems) ObjectiveResult {
 	}
 	return ObjectiveResult{
 		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.Observed),
-		CI95: interval(o.CI95, where, p), Unit: o.Unit, Words: o.Words, Needs: o.Needs,
+		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation, Needs: o.RunsNeeded,
 	}
 }
 
-func (f *fileSet) ledger(s *Set, p *problems) {
+func (f *fileSet) decodeLedger(s *Set, errs *decodeErrors) {
 	names := LedgerNames()
 	for _, name := range names {
-		if e, found := f.Ledger.named(name); found {
+		if e, found := f.Ledger.lookup(name); found {
 			s.Ledger = append(s.Ledger, LedgerEntry{Name: name, Mean: float64(e.Mean), Total: float64(e.Total)})
 		}
 	}
 	for _, e := range f.Ledger {
 		if !slices.Contains(names, e.name) {
-			p.addf("ledger: %s is not one of its counts", e.name)
+			errs.addf("ledger: %s is not one of its counts", e.name)
 		}
 	}
 }
 
-func (f *fileSet) series(s *Set, p *problems) {
+func (f *fileSet) decodeSeries(s *Set, errs *decodeErrors) {
 	if len(f.Series) == 0 {
 		return
 	}
-	g, _ := f.Series.named("grid")
+	g, _ := f.Series.lookup("grid")
 	if g.Start == nil || g.Count < 0 || !(g.Step > 0) || !(*g.Start >= 0) {
-		p.addf("series: the grid is missing or wrong")
+		errs.addf("series: the grid is missing or wrong")
 		return
 	}
-	s.Grid = Grid{Start: duration(*g.Start), Step: duration(g.Step), Count: g.Count}
+	s.Grid = Grid{Start: secondsToDuration(*g.Start), Step: secondsToDuration(g.Step), Count: g.Count}
 	for _, l := range f.Series {
 		if l.name == "grid" {
 			continue
 		}
 		in := &l.value
 		if len(in.Mean) != g.Count || len(in.Min) != g.Count || len(in.Max) != g.Count {
-			p.addf("series: %s has %d, %d and %d values on a grid of %d", l.name, len(in.Mean), len(in.Min), len(in.Max), g.Count)
+			errs.addf("series: %s has %d, %d and %d values on a grid of %d", l.name, len(in.Mean), len(in.Min), len(in.Max), g.Count)
 		}
 		s.Series = append(s.Series, SeriesSummary{Name: l.name, Mean: in.Mean, Min: in.Min, Max: in.Max})
 	}
 }
 
-// duration turns seconds into a duration, to the nearest nanosecond.
-func duration(seconds Figure) time.Duration {
+// secondsToDuration converts seconds to a Duration, rounded to the nearest nanosecond.
+func secondsToDuration(seconds Figure) time.Duration {
 	return time.Duration(math.Round(float64(seconds) * float64(time.Second)))
 }
 
-func (f *fileSet) fingerprints(s *Set, p *problems) {
+func (f *fileSet) decodeFingerprints(s *Set, errs *decodeErrors) {
 	for _, text := range f.Fingerprints {
 		v, err := strconv.ParseUint(text, 16, 64)
 		if err != nil {
-			p.addf("fingerprints: %q is not a number of 16 hexadecimal digits", text)
+			errs.addf("fingerprints: %q is not a number of 16 hexadecimal digits", text)
 		}
 		s.Fingerprints = append(s.Fingerprints, v)
 	}
 	if n := len(s.Fingerprints); n != 0 && n != f.Replications {
-		p.addf("fingerprints has %d values for %d replications", n, f.Replications)
+		errs.addf("fingerprints has %d values for %d replications", n, f.Replications)
 	}
 }

@@ -2,47 +2,48 @@ package result
 
 import "math"
 
-// about turns what a file says of the scenario into an About.
-func (f *fileAbout) about(p *problems) About {
+// decode validates the scenario description in a result file and converts it to an About.
+func (f *fileAbout) decode(errs *decodeErrors) About {
 	if f == nil {
-		return About{} // of a version that did not write it
+		return About{} // files from older versions have no "about" member
 	}
 	a := About{
 		Description: f.Description, Text: f.Text, Overrides: f.Overrides, Compression: f.Compression,
-		Duration: duration(f.Duration), Warmup: duration(f.Warmup), Random: f.Random, Doubts: f.Doubts, Begins: f.Begins, RecordSize: float64(f.RecordSize), Settings: f.Settings,
+		Duration: secondsToDuration(f.Duration), Warmup: secondsToDuration(f.Warmup), Random: f.RandomFaults, Doubts: f.Caveats, Begins: f.StartTime, RecordSize: float64(f.RecordSize), Settings: f.Settings,
 	}
 	if !(f.Duration > 0) || !(f.Warmup >= 0) {
-		p.addf("about: the duration or the warmup is no time")
+		errs.addf("about: the duration or the warmup is no time")
 	}
 	for i, in := range f.Faults {
 		if !(in.At >= 0) || in.Until < in.At {
-			p.addf("about: fault %d begins at %v and ends at %v", i+1, in.At, in.Until)
+			errs.addf("about: fault %d begins at %v and ends at %v", i+1, in.At, in.Until)
 			continue
 		}
-		out := Fault{At: duration(in.At), Until: NotHealed, Words: in.Words}
+		out := Fault{At: secondsToDuration(in.At), Until: NoEndTime, Words: in.Description}
 		if !math.IsNaN(float64(in.Until)) {
-			out.Until = duration(in.Until)
+			out.Until = secondsToDuration(in.Until)
 		}
 		a.Faults = append(a.Faults, out)
 	}
 	return a
 }
 
-// histogram turns a file's histogram into one.
-func (f *fileHistogram) histogram(where string, p *problems) *Histogram {
+// decode validates a histogram in a result file and converts it to a Histogram. It returns nil if
+// the histogram is missing or invalid.
+func (f *fileHistogram) decode(location string, errs *decodeErrors) *Histogram {
 	if f == nil {
 		return nil
 	}
 	h := &Histogram{Edges: f.Edges, Shares: f.Shares}
-	whole := len(h.Shares) > 0 && len(h.Edges) == len(h.Shares)+1
+	isValid := len(h.Shares) > 0 && len(h.Edges) == len(h.Shares)+1
 	for i, edge := range h.Edges {
-		whole = whole && !math.IsNaN(edge) && (i == 0 || edge >= h.Edges[i-1])
+		isValid = isValid && !math.IsNaN(edge) && (i == 0 || edge >= h.Edges[i-1])
 	}
 	for _, share := range h.Shares {
-		whole = whole && share >= 0 && share <= 1+1e-9
+		isValid = isValid && share >= 0 && share <= 1+1e-9
 	}
-	if !whole {
-		p.addf("%s: the histogram has %d edges and %d shares, or they are in disorder", where, len(h.Edges), len(h.Shares))
+	if !isValid {
+		errs.addf("%s: the histogram has %d edges and %d shares, or they are in disorder", location, len(h.Edges), len(h.Shares))
 		return nil
 	}
 	return h

@@ -1,5 +1,6 @@
-// Package result is the one result type, simulated or measured: what was run,
-// what each replication saw, and what follows from all of them together.
+// Package result defines the result type that simulations and measurements of real Kafka share. A
+// result holds what was run, what each replication observed, and the statistics over all
+// replications.
 package result
 
 import (
@@ -7,38 +8,38 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A Replication is what one replication of a model, or one repetition of a
-// measurement, observed. All replications of a Set list the same observations
-// in the same order.
+// A Replication holds the observations of one simulated run or of one repetition of a measurement.
+// All replications in a Set list the same observations in the same order.
 type Replication struct {
 	Index        int
-	Fingerprint  uint64 // of every event that fired; 0 for a measured one
+	Fingerprint  uint64 // hash of all simulated events; 0 for a measured run
 	Observations []Observation
 	Series       []Series
 	Warnings     []string
-	Decisions    []Decision       // of all autoscalers, in the order of time
-	Operator     []operator.Entry // the log of the cluster's
-	Alerts       []Alert          // as those of a Set of one run
+	Decisions    []Decision       // decisions of all autoscalers, in chronological order
+	Operator     []operator.Entry // log of the cluster's Kubernetes operator
+	Alerts       []Alert          // same form as Set.Alerts for a single run
 }
 
-// An Observation is one metric in one replication. The metric's kind in
-// scenarios' catalogue says which fields carry meaning.
+// An Observation is the value of one metric in one replication. The metric's kind in the catalogue
+// (scenarios.Metrics) determines which fields are used.
 type Observation struct {
-	Name string // with labels, as in lag.records{group=viewing-history}
-	// Observed is false where the replication had nothing to observe (no
-	// failover, no drain): the sample is null.
+	Name string // metric name with labels, such as lag.records{group=viewing-history}
+	// Observed is false if the replication had nothing to measure, for example because no failover
+	// happened. The sample is then null in JSON.
 	Observed     bool
-	Value        float64       // count, gauge: in base units (s, bytes, records)
-	Numerator    float64       // ratio
-	Denominator  float64       // ratio
-	Distribution *stats.Sketch // distribution: ns for times, whole units otherwise
-	// Unfinished is true if what the metric times had not ended when the run did. It had lasted Elapsed seconds by then.
+	Value        float64       // value of a count or gauge, in base units (seconds, bytes, records)
+	Numerator    float64       // used for ratios only
+	Denominator  float64       // used for ratios only
+	Distribution *stats.Sketch // used for distributions only; durations are in ns, other values in whole units
+	// Unfinished is true if the activity that the metric times was still in progress when the run
+	// ended. Elapsed is how many seconds it had lasted by then.
 	Unfinished bool
 	Elapsed    float64
 }
 
-// A Series is a value over simulated time on the Set's common grid.
+// A Series is a time series of one replication, sampled on the Set's Grid.
 type Series struct {
-	Name   string    // with labels
-	Values []float64 // one a grid point; NaN where there was nothing
+	Name   string    // series name with labels
+	Values []float64 // one value per grid point; NaN where there is no data
 }

@@ -2,8 +2,8 @@ package result
 
 import "math"
 
-// Round rounds to significant digits.
-func Round(v float64, digits int) float64 {
+// RoundSignificant rounds v to the given number of significant digits.
+func RoundSignificant(v float64, digits int) float64 {
 	if v == 0 || math.IsInf(v, 0) || math.IsNaN(v) {
 		return v
 	}

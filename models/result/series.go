@@ -5,30 +5,31 @@ import (
 	"slices"
 )
 
-// A seriesColumn sums one series over replications, instant by instant.
+// A seriesColumn aggregates one time series over replications, separately for each grid point.
 type seriesColumn struct {
-	name          string
-	sum, low, top []float64
-	n             []float64 // replications that had a value
+	name                  string
+	sum, minimum, maximum []float64
+	counts                []float64 // number of replications with a value at each grid point
 }
 
-// add takes one replication's values, NaN where there was nothing. They end with their run.
+// add adds one replication's values and skips NaN. Replications may differ in length, because a
+// series ends when its run does.
 func (c *seriesColumn) add(values []float64) {
-	if more := len(values) - len(c.n); more > 0 {
-		for _, column := range []*[]float64{&c.sum, &c.low, &c.top, &c.n} {
-			*column = append(*column, make([]float64, more)...)
+	if missing := len(values) - len(c.counts); missing > 0 {
+		for _, column := range []*[]float64{&c.sum, &c.minimum, &c.maximum, &c.counts} {
+			*column = append(*column, make([]float64, missing)...)
 		}
 	}
 	for i, v := range values {
 		if math.IsNaN(v) {
 			continue
 		}
-		if c.n[i] == 0 {
-			c.low[i], c.top[i] = v, v
+		if c.counts[i] == 0 {
+			c.minimum[i], c.maximum[i] = v, v
 		}
-		c.n[i]++
+		c.counts[i]++
 		c.sum[i] += v
-		c.low[i], c.top[i] = min(c.low[i], v), max(c.top[i], v)
+		c.minimum[i], c.maximum[i] = min(c.minimum[i], v), max(c.maximum[i], v)
 	}
 }
 
@@ -36,10 +37,10 @@ func (c *seriesColumn) summary() SeriesSummary {
 	s := SeriesSummary{
 		Name: c.name,
 		Mean: slices.Clone(c.sum),
-		Min:  slices.Clone(c.low),
-		Max:  slices.Clone(c.top),
+		Min:  slices.Clone(c.minimum),
+		Max:  slices.Clone(c.maximum),
 	}
-	for i, n := range c.n {
+	for i, n := range c.counts {
 		if n == 0 {
 			s.Mean[i], s.Min[i], s.Max[i] = math.NaN(), math.NaN(), math.NaN()
 			continue

@@ -18,13 +18,13 @@ func LabelValue(name, key string) (string, bool) {
 	return "", false
 }
 
-// TopicsWith returns the topics in which a count was above zero in any of the results, ordered by
-// the sum of its means, the largest first.
-func TopicsWith(metric string, sets ...*Set) []string {
+// TopicsWithNonzero returns the topics for which a count metric was above zero in any of the sets.
+// They are sorted by the sum of the metric's means, the largest first.
+func TopicsWithNonzero(metric string, sets ...*Set) []string {
 	var topics []string
 	sums := map[string]float64{}
 	for _, set := range sets {
-		all := set.Labelled(metric)
+		all := set.LabelledMetrics(metric)
 		for i := range all {
 			if topic, found := LabelValue(all[i].Name, "topic"); found && all[i].Mean > 0 {
 				if sums[topic] == 0 {
@@ -38,17 +38,17 @@ func TopicsWith(metric string, sets ...*Set) []string {
 	return topics
 }
 
-// Named lists names after their noun, as in "topic a", "topics a and b" or "topics a, b, c and 27
-// others". It returns "" for no names.
-func Named(noun string, names []string) string {
-	const shown = 3
+// FormatNames formats a noun followed by a list of names, as in "topic a", "topics a and b" or
+// "topics a, b, c and 27 others". It returns "" if there are no names.
+func FormatNames(noun string, names []string) string {
+	const maxShown = 3
 	switch n := len(names); {
 	case n == 0:
 		return ""
 	case n == 1:
 		return noun + " " + names[0]
-	case n > shown+1:
-		return noun + "s " + strings.Join(names[:shown], ", ") + " and " + strconv.Itoa(n-shown) + " others"
+	case n > maxShown+1:
+		return noun + "s " + strings.Join(names[:maxShown], ", ") + " and " + strconv.Itoa(n-maxShown) + " others"
 	default:
 		return noun + "s " + strings.Join(names[:n-1], ", ") + " and " + names[n-1]
 	}

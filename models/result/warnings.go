@@ -6,39 +6,40 @@ import (
 	"strings"
 )
 
-// overload is part of each warning that a simulated time does without what an overload costs.
-const overload, overloadOfOne = " get more than their ", "1 broker gets more than its "
+// These fragments identify a warning that brokers are overloaded and that the simulated times
+// ignore the effects of the overload.
+const overloadPluralText, overloadSingularText = " get more than their ", "1 broker gets more than its "
 
-// OverloadWarning begins the warning that brokers get more than a resource of theirs can do, which a
-// day does not simulate.
+// OverloadWarning returns the beginning of a warning that the load on some brokers exceeds the
+// capacity of a resource. The flow model does not simulate the effects of such an overload.
 func OverloadWarning(brokers int, resource string) string {
 	if brokers == 1 {
-		return overloadOfOne + resource + " can do"
+		return overloadSingularText + resource + " can do"
 	}
-	return fmt.Sprintf("%d brokers%s%s can do", brokers, overload, resource)
+	return fmt.Sprintf("%d brokers%s%s can do", brokers, overloadPluralText, resource)
 }
 
-// IsOverload finds what OverloadWarning has begun.
-func IsOverload(warning string) bool {
-	return strings.Contains(warning, overload) || strings.Contains(warning, overloadOfOne)
+// IsOverloadWarning reports whether a warning was built with OverloadWarning.
+func IsOverloadWarning(warning string) bool {
+	return strings.Contains(warning, overloadPluralText) || strings.Contains(warning, overloadSingularText)
 }
 
-// Overloaded reports whether a Set has such a warning.
-func (s *Set) Overloaded() bool { return slices.ContainsFunc(s.Warnings, IsOverload) }
+// Overloaded reports whether the Set has a warning about overloaded brokers.
+func (s *Set) Overloaded() bool { return slices.ContainsFunc(s.Warnings, IsOverloadWarning) }
 
-// maxWarnings bounds how many different warnings a Set lists: those that name
-// an instant differ from replication to replication.
+// maxWarnings limits the number of distinct warnings in a Set. Warnings that mention a time differ
+// in every replication.
 const maxWarnings = 50
 
-// warnings collects those of all replications, each text once.
-type warnings struct {
-	texts  []string
-	counts []int // replications that gave texts[i]
-	more   int   // warnings that found no place
+// warningCollector collects the distinct warnings of all replications.
+type warningCollector struct {
+	texts         []string
+	counts        []int // counts[i] is the number of replications that reported texts[i]
+	overflowCount int   // number of warnings dropped because maxWarnings was reached
 }
 
-// add takes the warnings of one replication.
-func (w *warnings) add(texts []string) {
+// add records the warnings of one replication.
+func (w *warningCollector) add(texts []string) {
 	for i, text := range texts {
 		if slices.Contains(texts[:i], text) {
 			continue
@@ -50,14 +51,14 @@ func (w *warnings) add(texts []string) {
 			w.texts = append(w.texts, text)
 			w.counts = append(w.counts, 1)
 		default:
-			w.more++
+			w.overflowCount++
 		}
 	}
 }
 
-// list returns the warnings of n replications in order of first appearance,
-// with the number of replications that gave each.
-func (w *warnings) list(n int) []string {
+// list returns the warnings in order of first appearance. If there is more than one replication (n
+// > 1), each warning ends with the number of replications that reported it.
+func (w *warningCollector) list(n int) []string {
 	var out []string
 	for i, text := range w.texts {
 		if n > 1 {
@@ -65,8 +66,8 @@ func (w *warnings) list(n int) []string {
 		}
 		out = append(out, text)
 	}
-	if w.more > 0 {
-		out = append(out, fmt.Sprintf("and %d more warnings like these", w.more))
+	if w.overflowCount > 0 {
+		out = append(out, fmt.Sprintf("and %d more warnings like these", w.overflowCount))
 	}
 	return out
 }

@@ -5,20 +5,20 @@ import (
 	"strconv"
 )
 
-// file is the set as its file has it.
-func (s *Set) file() *fileSet {
+// toFile converts the set to its JSON representation.
+func (s *Set) toFile() *fileSet {
 	f := &fileSet{
-		Version: &s.Version, Origin: s.Origin, Plane: s.Plane, Scenario: s.Scenario, SpecSHA256: s.SpecSHA256, About: s.About.file(),
+		Version: &s.Version, Origin: s.Origin, Model: s.Plane, Scenario: s.Scenario, SpecSHA256: s.SpecSHA256, About: s.About.toFile(),
 		Seed: s.Seed, Replications: s.Replications, Partial: s.Partial, Metrics: make(map[string]fileMetric, len(s.Metrics)),
-		Objectives: []fileObjective{}, Fingerprints: []string{}, Warnings: listed(s.Warnings),
-		Cause: s.Cause.file(), Guarantees: listed(s.Guarantees), Years: s.Years.file(), Incidents: s.Incidents, Alerts: s.Alerts,
+		Objectives: []fileObjective{}, Fingerprints: []string{}, Warnings: nonNilCopy(s.Warnings),
+		Cause: s.Cause.toFile(), Guarantees: nonNilCopy(s.Guarantees), Years: s.Years.toFile(), Incidents: s.Incidents, Alerts: s.Alerts,
 		Approximations: s.Approximations,
 	}
 	for i := range s.Metrics {
-		f.Metrics[s.Metrics[i].Name] = s.Metrics[i].file()
+		f.Metrics[s.Metrics[i].Name] = s.Metrics[i].toFile()
 	}
 	for i := range s.Objectives {
-		f.Objectives = append(f.Objectives, s.Objectives[i].file())
+		f.Objectives = append(f.Objectives, s.Objectives[i].toFile())
 	}
 	for _, e := range s.Ledger {
 		f.Ledger = append(f.Ledger, member[fileEntry]{e.Name, fileEntry{Figure(e.Mean), Figure(e.Total)}})
@@ -35,33 +35,34 @@ func (s *Set) file() *fileSet {
 		f.Fingerprints = append(f.Fingerprints, fmt.Sprintf("%016x", hash))
 	}
 	for i := range f.Guarantees {
-		f.Guarantees[i].Settings = listed(f.Guarantees[i].Settings)
+		f.Guarantees[i].Settings = nonNilCopy(f.Guarantees[i].Settings)
 	}
 	for i := range s.Decisions {
-		f.Decisions = append(f.Decisions, s.Decisions[i].file())
+		f.Decisions = append(f.Decisions, s.Decisions[i].toFile())
 	}
-	f.Operator = fileSteps(s.Operator)
+	f.Operator = encodeOperatorLog(s.Operator)
 	return f
 }
 
-// listed is a list that JSON has as one even where it is empty.
-func listed[T any](all []T) []T { return append([]T{}, all...) }
+// nonNilCopy returns a copy of items that is never nil, so that an empty list is encoded in JSON as
+// [] rather than null.
+func nonNilCopy[T any](items []T) []T { return append([]T{}, items...) }
 
-func (i Interval) file() numbers { return numbers{i.Low, i.High} }
+func (i Interval) toFile() numbers { return numbers{i.Low, i.High} }
 
-// file is nil where nothing is known.
-func (a *About) file() *fileAbout {
+// toFile converts a to its JSON representation. It returns nil if a is unset.
+func (a *About) toFile() *fileAbout {
 	if a.Duration == 0 {
 		return nil
 	}
 	f := &fileAbout{
-		Description: a.Description, Duration: Figure(a.Duration.Seconds()), Warmup: Figure(a.Warmup.Seconds()), Begins: a.Begins,
-		RecordSize: Figure(a.RecordSize), Settings: a.Settings, Faults: []fileFault{}, Random: a.Random, Doubts: a.Doubts,
-		Overrides: listed(a.Overrides), Text: a.Text, Compression: a.Compression,
+		Description: a.Description, Duration: Figure(a.Duration.Seconds()), Warmup: Figure(a.Warmup.Seconds()), StartTime: a.Begins,
+		RecordSize: Figure(a.RecordSize), Settings: a.Settings, Faults: []fileFault{}, RandomFaults: a.Random, Caveats: a.Doubts,
+		Overrides: nonNilCopy(a.Overrides), Text: a.Text, Compression: a.Compression,
 	}
 	for _, x := range a.Faults {
-		until := NoFigure()
-		if x.Until != NotHealed {
+		until := UnknownFigure()
+		if x.Until != NoEndTime {
 			until = Figure(x.Until.Seconds())
 		}
 		f.Faults = append(f.Faults, fileFault{Figure(x.At.Seconds()), until, x.Words})
@@ -69,17 +70,17 @@ func (a *About) file() *fileAbout {
 	return f
 }
 
-func (o *ObjectiveResult) file() fileObjective {
+func (o *ObjectiveResult) toFile() fileObjective {
 	limit := Figure(o.Limit)
 	return fileObjective{
 		Expression: o.Expression, Metric: o.Metric, Limit: &limit, Verdict: o.Verdict.String(), Observed: Figure(o.Observed),
-		CI95: o.CI95.file(), Unit: o.Unit, Words: o.Words, Needs: o.Needs,
+		CI95: o.CI95.toFile(), Unit: o.Unit, Explanation: o.Words, RunsNeeded: o.Needs,
 	}
 }
 
-func (m *Metric) file() fileMetric {
+func (m *Metric) toFile() fileMetric {
 	f := fileMetric{
-		Unit: m.Unit, Kind: m.Kind.String(), Mean: Figure(m.Mean), CI95: m.CI95.file(), Bound: m.Bound, Unfinished: m.Unfinished,
+		Unit: m.Unit, Kind: m.Kind.String(), Mean: Figure(m.Mean), CI95: m.CI95.toFile(), IsLowerBound: m.Bound, Unfinished: m.Unfinished,
 		Quantiles: make(map[string]Figure, len(m.Quantiles)),
 	}
 	for _, q := range m.Quantiles {

@@ -12,22 +12,25 @@ import (
 // again, one at a time, as threads become free. No request is lost or rejected by this, and the
 // times of merged calls differ by about a thousandth of their wait.
 const (
-	mergeAbove = 1 << 18 // calls in memory, about 23 MB; nothing is merged until a run has this many
-	// timeBits is the precision of merged calls: a queue's wait is divided into up to 2^timeBits slots.
-	timeBits = 11
-	// deadlineCheck is the longest time for which a split call leaves an event in the engine.
-	deadlineCheck = time.Second
+	defaultMergeThreshold = 1 << 18 // calls in memory (about 23 MB) before merging starts
+	// mergePrecisionBits is the time precision of merged calls: a queue's wait is divided into up
+	// to 2^mergePrecisionBits slots.
+	mergePrecisionBits = 11
+	// deadlineCheckInterval is the longest time for which a split call leaves an event in the
+	// engine.
+	deadlineCheckInterval = time.Second
 )
 
 // A mergeKey is equal for calls that can be merged.
 type mergeKey struct {
-	caller       int32
-	tries        int32 // -1 if the caller has given up on the call
-	asked, since sim.Time
+	caller               int32
+	failedAttempts       int32 // -1 if the caller has abandoned the call
+	sentAt, requestStart sim.Time
 }
 
-// slot rounds a time down to a slot of 2^-precision to 2^(1-precision) times scale.
-func slot(at sim.Time, scale time.Duration, precision int) sim.Time {
+// roundToSlot rounds a time down to a slot whose width is 2^-precision to 2^(1-precision) times
+// scale.
+func roundToSlot(at sim.Time, scale time.Duration, precision int) sim.Time {
 	shift := max(0, bits.Len64(uint64(scale))-precision)
 	return at >> shift << shift
 }
@@ -35,69 +38,69 @@ func slot(at sim.Time, scale time.Duration, precision int) sim.Time {
 // mergeQueues merges the calls in all queues. It lowers the precision for the rest of the run if
 // there are so many instances and callers that too many calls remain.
 func (r *Run) mergeQueues(now sim.Time) {
-	r.merging = true
+	r.hasMerged = true
 	for {
 		left := 0
 		for i := range r.instances {
 			left += r.mergeQueue(now, &r.instances[i])
 		}
-		if left <= r.mergeAbove/4 || r.precision == 1 {
+		if left <= r.mergeThreshold/4 || r.mergePrecision == 1 {
 			break
 		}
-		r.precision--
+		r.mergePrecision--
 	}
 	// Merging early from now on keeps the calls in the CPU cache.
-	r.nextMerge = max(r.mergeAbove/16, 2*r.live)
+	r.nextMergeAt = max(r.mergeThreshold/16, 2*r.liveCalls)
 }
 
 // mergeQueue merges the calls in one queue, and returns how many mergeable calls remain. Calls from
 // services and consumers stay separate while they are awaited, as threads limit their number.
-func (r *Run) mergeQueue(now sim.Time, at *instance) int {
-	if at.first == nobody {
+func (r *Run) mergeQueue(now sim.Time, inst *instance) int {
+	if inst.queueHead == noCall {
 		return 0
 	}
-	wait, kept := now.Sub(r.calls[at.first].asked), make(map[mergeKey]callID)
-	link := &at.first
-	for id := *link; id != nobody; id = *link {
+	wait, kept := now.Sub(r.calls[inst.queueHead].sentAt), make(map[mergeKey]callID)
+	link := &inst.queueHead
+	for id := *link; id != noCall; id = *link {
 		c := &r.calls[id]
 		if key, ok := r.queueKey(now, c, wait); ok {
 			if into, found := kept[key]; found {
 				*link = c.next
 				r.setWeight(into, r.calls[into].weight+c.weight)
-				r.dropWithCaller(id)
+				r.freeWithParent(id)
 				continue
 			}
 			kept[key] = id
 		}
-		at.last, link = id, &c.next
+		inst.queueTail, link = id, &c.next
 	}
 	return len(kept)
 }
 
 // mergeIntoLast merges a call that arrives at a long queue into the last one there, and reports
 // whether it did. This is a shortcut that saves most of the work of mergeQueues.
-func (r *Run) mergeIntoLast(now sim.Time, at *instance, id callID) bool {
-	wait := now.Sub(r.calls[at.first].asked)
+func (r *Run) mergeIntoLast(now sim.Time, inst *instance, id callID) bool {
+	wait := now.Sub(r.calls[inst.queueHead].sentAt)
 	key, mergeable := r.queueKey(now, &r.calls[id], wait)
-	if last, ok := r.queueKey(now, &r.calls[at.last], wait); !mergeable || !ok || key != last {
+	if last, ok := r.queueKey(now, &r.calls[inst.queueTail], wait); !mergeable || !ok || key != last {
 		return false
 	}
-	r.setWeight(at.last, r.calls[at.last].weight+r.calls[id].weight)
-	r.dropWithCaller(id)
+	r.setWeight(inst.queueTail, r.calls[inst.queueTail].weight+r.calls[id].weight)
+	r.freeWithParent(id)
 	return true
 }
 
 // queueKey returns the key of a call in a queue whose oldest call has waited for wait.
 func (r *Run) queueKey(now sim.Time, c *call, wait time.Duration) (key mergeKey, mergeable bool) {
-	key = mergeKey{caller: c.caller, tries: -1}
-	if c.by != nobody {
-		by := &r.calls[c.by]
-		if !by.isRequest() {
+	key = mergeKey{caller: c.caller, failedAttempts: -1}
+	if c.parent != noCall {
+		parent := &r.calls[c.parent]
+		if !parent.isRequest() {
 			return key, false
 		}
-		key.tries, wait = by.tries, min(wait, r.parties[by.party].timeout)
+		key.failedAttempts, wait = parent.failedAttempts, min(wait, r.participants[parent.participant].timeout)
 	}
-	key.asked, key.since = slot(c.asked, wait, r.precision), slot(c.since, max(wait, now.Sub(c.since)), r.precision)
+	key.sentAt, key.requestStart = roundToSlot(c.sentAt, wait, r.mergePrecision), roundToSlot(c.requestStart, max(wait, now.Sub(c.requestStart)), r.mergePrecision)
 	return key, true
 }
 
@@ -105,17 +108,17 @@ func (r *Run) queueKey(now sim.Time, c *call, wait time.Duration) (key mergeKey,
 func (r *Run) setWeight(id callID, weight int64) {
 	c := &r.calls[id]
 	c.weight = weight
-	if c.by != nobody {
-		r.calls[c.by].weight = weight
+	if c.parent != noCall {
+		r.calls[c.parent].weight = weight
 	}
 }
 
-// dropWithCaller removes a call and the request that waits for it, if any.
-func (r *Run) dropWithCaller(id callID) {
-	by := r.calls[id].by
-	r.drop(id)
-	if by != nobody {
-		r.drop(by)
+// freeWithParent frees a call and the request that waits for it, if any.
+func (r *Run) freeWithParent(id callID) {
+	parent := r.calls[id].parent
+	r.freeCall(id)
+	if parent != noCall {
+		r.freeCall(parent)
 	}
 }
 
@@ -123,9 +126,9 @@ func (r *Run) dropWithCaller(id callID) {
 func (r *Run) split(id callID, weight int64) callID {
 	part := r.newCall()
 	c, p := &r.calls[id], &r.calls[part]
-	life, listed := p.life, p.listed
+	life, listed := p.generation, p.inWorkingList
 	*p = *c
-	p.life, p.listed, p.next, p.weight = life, listed, nobody, weight
+	p.generation, p.inWorkingList, p.next, p.weight = life, listed, noCall, weight
 	c.weight -= weight
 	return part
 }
@@ -133,45 +136,46 @@ func (r *Run) split(id callID, weight int64) callID {
 // splitOne separates one call, with its request, from a merged call at an instance.
 func (r *Run) splitOne(now sim.Time, id callID) callID {
 	one := r.split(id, 1)
-	if by := r.calls[id].by; by != nobody {
-		request := r.split(by, 1)
-		r.calls[one].by, r.calls[request].asks = request, one
-		r.awaitDeadline(now, one)
+	if parent := r.calls[id].parent; parent != noCall {
+		request := r.split(parent, 1)
+		r.calls[one].parent, r.calls[request].child = request, one
+		r.scheduleDeadline(now, one)
 	}
 	return one
 }
 
-// awaitDeadline schedules the timeout of a call that was split off. Such a call cannot join its
-// party's list of tries, which is ordered by deadline.
-func (r *Run) awaitDeadline(now sim.Time, id callID) {
+// scheduleDeadline schedules the timeout of a call that was split off. Such a call cannot join its
+// participant's timeoutQueue, which is ordered by deadline.
+func (r *Run) scheduleDeadline(now sim.Time, id callID) {
 	if deadline := r.deadline(id); deadline != sim.Never {
-		r.schedule(max(now, min(deadline, now.Add(deadlineCheck))), callDeadline, id)
+		r.schedule(max(now, min(deadline, now.Add(deadlineCheckInterval))), evDeadline, id)
 	}
 }
 
-// deadline is when the caller gives up on a call; Never if it does not, or already has.
+// deadline returns when the caller abandons a call. It returns sim.Never if the call has no timeout
+// or has already been abandoned.
 func (r *Run) deadline(id callID) sim.Time {
 	c := &r.calls[id]
-	if c.by == nobody || r.parties[r.calls[c.by].party].timeout == forever {
+	if c.parent == noCall || r.participants[r.calls[c.parent].participant].timeout == forever {
 		return sim.Never
 	}
-	return c.asked.Add(r.parties[r.calls[c.by].party].timeout)
+	return c.sentAt.Add(r.participants[r.calls[c.parent].participant].timeout)
 }
 
 func (r *Run) onDeadline(now sim.Time, id callID) {
 	if now < r.deadline(id) {
-		r.awaitDeadline(now, id)
+		r.scheduleDeadline(now, id)
 		return
 	}
-	r.giveUp(now, id)
+	r.abandonCall(now, id)
 }
 
-// spread divides the retry of a merged request evenly over the instances of the service. The last
-// share stays with the request.
-func (r *Run) spread(now sim.Time, id callID) {
-	to := r.parties[r.calls[id].party].calls[0]
-	for left := int64(r.parties[to].count); left > 1 && r.calls[id].weight > 1; left-- {
-		r.send(now, r.split(id, (r.calls[id].weight+left-1)/left))
+// spreadRetry divides the retry of a merged request evenly over the instances of the service. The
+// last share stays with the request.
+func (r *Run) spreadRetry(now sim.Time, id callID) {
+	to := r.participants[r.calls[id].participant].downstream[0]
+	for left := int64(r.participants[to].instanceCount); left > 1 && r.calls[id].weight > 1; left-- {
+		r.sendCall(now, r.split(id, (r.calls[id].weight+left-1)/left))
 	}
 }
 
@@ -179,21 +183,21 @@ func (r *Run) spread(now sim.Time, id callID) {
 // own, and reports whether it did.
 func (r *Run) mergeBackoff(now sim.Time, id callID) bool {
 	c := &r.calls[id]
-	l, backoff := &r.loads[c.caller], r.parties[c.party].backoff
-	if l.waiting <= int64(r.mergeAbove/4) {
+	l, backoff := &r.sources[c.caller], r.participants[c.participant].backoff
+	if l.awaitingRetry <= int64(r.mergeThreshold/4) {
 		return false
 	}
 	// A slot is shorter than the backoff, so the requests of the current slot are all still waiting.
-	if current := slot(now, backoff, timeBits); l.backingOff == nil || current != l.slot {
-		l.backingOff, l.slot = make(map[mergeKey]callID), current
+	if current := roundToSlot(now, backoff, mergePrecisionBits); l.backingOff == nil || current != l.backoffSlot {
+		l.backingOff, l.backoffSlot = make(map[mergeKey]callID), current
 	}
-	key := mergeKey{tries: c.tries, since: slot(c.since, max(backoff, now.Sub(c.since)), timeBits)}
+	key := mergeKey{failedAttempts: c.failedAttempts, requestStart: roundToSlot(c.requestStart, max(backoff, now.Sub(c.requestStart)), mergePrecisionBits)}
 	into, found := l.backingOff[key]
 	if !found {
 		l.backingOff[key] = id
 		return false
 	}
 	r.calls[into].weight += c.weight
-	r.drop(id)
+	r.freeCall(id)
 	return true
 }

@@ -9,27 +9,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// four is a request's way through four services, with timeouts.
-func four(lasts time.Duration) *stage {
+// newFourServiceFixture returns a fixture in which each request passes through four services, with
+// timeouts.
+func newFourServiceFixture(duration time.Duration) *fixture {
 	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
-	return play(10000, lasts, scenario.Requests{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
-		scenario.Service{Instances: 20, Threads: 200, Time: fixed(500 * time.Microsecond), Calls: []int{1}, Timeout: 2 * time.Second},
-		scenario.Service{Instances: 20, Threads: 64, Time: fixed(time.Millisecond), Calls: []int{2, 3}, Timeout: time.Second, Retries: 2},
-		scenario.Service{Instances: 12, Threads: 128, Time: lognormal, Timeout: ever},
-		scenario.Service{Instances: 6, Threads: 256, Time: fixed(300 * time.Microsecond), Timeout: ever})
+	return newFixture(10000, duration, scenario.RequestSource{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
+		scenario.Service{Instances: 20, Threads: 200, Time: fixedTime(500 * time.Microsecond), Calls: []int{1}, Timeout: 2 * time.Second},
+		scenario.Service{Instances: 20, Threads: 64, Time: fixedTime(time.Millisecond), Calls: []int{2, 3}, Timeout: time.Second, Retries: 2},
+		scenario.Service{Instances: 12, Threads: 128, Time: lognormal, Timeout: noTimeout},
+		scenario.Service{Instances: 6, Threads: 256, Time: fixedTime(300 * time.Microsecond), Timeout: noTimeout})
 }
 
-func (s *stage) step() {
+func (s *fixture) handleNextEvent() {
 	e, _ := s.engine.Next()
-	s.run.On(e.At, e.Entity, e.Arg)
+	s.run.HandleEvent(e.At, e.Entity, e.Arg)
 }
 
-// BenchmarkCalls is the cost of an event of services, in turn with the bare engine's with as many pending: it prints how
-// many times that it is. A call is one event, and so is a request.
+// BenchmarkCalls measures the cost of one service event, and reports it as a multiple of the cost
+// of an event in a bare engine with as many pending events. The two are timed alternately. A call
+// and a request each take one event.
 func BenchmarkCalls(b *testing.B) {
 	const chunk = 10_000
-	s := four(1000 * time.Hour)
-	s.until(10 * time.Second)
+	s := newFourServiceFixture(1000 * time.Hour)
+	s.runUntil(10 * time.Second)
 	var bare sim.Engine
 	gaps := rng.New(1, "bench", "gaps")
 	for range s.engine.Len() {
@@ -42,7 +44,7 @@ func BenchmarkCalls(b *testing.B) {
 		n := min(chunk, b.N-done)
 		begin := time.Now()
 		for range n {
-			s.step()
+			s.handleNextEvent()
 		}
 		middle := time.Now()
 		for range n {
@@ -56,13 +58,13 @@ func BenchmarkCalls(b *testing.B) {
 }
 
 func TestNoAllocationInSteadyState(t *testing.T) {
-	s := four(time.Hour)
-	s.until(10 * time.Second)
+	s := newFourServiceFixture(time.Hour)
+	s.runUntil(10 * time.Second)
 	const events = 200_000
-	// What remains is rows of the latencies' sketch.
+	// The few remaining allocations are rows of the latency sketch.
 	if n := testing.AllocsPerRun(1, func() {
 		for range events {
-			s.step()
+			s.handleNextEvent()
 		}
 	}); n > 10 {
 		t.Errorf("%g allocations in %d events", n, events)

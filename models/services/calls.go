@@ -4,242 +4,249 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A call is one that a service works on, or a request from outside with all its tries.
+// A call is either a call that a service instance handles, or an external request with all of its
+// attempts.
 type call struct {
-	since    sim.Time // when the request that it comes from was first made
-	asked    sim.Time // when it was sent to its instance
-	weight   int64    // how many merged calls it stands for; 1 once it has a thread
-	tag      int64    // of Ask, with who
-	begun    sim.Time // when it got its thread; Never: it has none
-	listed   bool     // its place is in Run.working
-	by       callID   // who waits for it, or nobody
-	asks     callID   // what it waits for, or nobody
-	next     callID   // behind it in its instance's queue; of an unused one: the next unused
-	party    partyID  // whose it is
-	caller   int32    // whose request it comes from; -1: nobody's
-	who      int32
-	instance int32  // -1: it comes from outside
-	life     uint32 // grows with each use
-	tries    int32  // that have failed, of its present step
-	step     int32  // in party.calls
-	used     bool
-	there    bool // at its instance: it waits for a thread, or has one
-	posted   bool // it waits for what it has published
-	good     bool // its answer, on the way back
+	requestStart   sim.Time      // when the originating request was first made
+	sentAt         sim.Time      // when the call was sent to its instance
+	weight         int64         // number of merged calls that this one represents; 1 once it has a thread
+	tag            int64         // the tag passed to Run.CallFromConsumer
+	startedAt      sim.Time      // when the call got a thread; sim.Never if it has none
+	inWorkingList  bool          // this slot is listed in Run.working
+	parent         callID        // the call that waits for this one, or noCall
+	child          callID        // the call that this one waits for, or noCall
+	next           callID        // next call in the instance's queue, or in the free list
+	participant    participantID // the service or external caller that executes this call
+	caller         int32         // index of the originating request source; -1 if there is none
+	consumerID     int32
+	instance       int32  // index into Run.instances; -1 for an external request
+	generation     uint32 // incremented each time the slot is reused
+	failedAttempts int32  // failed attempts of the current step
+	step           int32  // index into the participant's downstream services
+	inUse          bool
+	atInstance     bool // the call is queued or running at its instance
+	awaitsPublish  bool // the call is waiting for its published record to be acknowledged
+	succeeded      bool // outcome of the call while its response is in transit
 }
 
-// isRequest reports whether the call is a request from outside, and not a service's call or a consumer's.
+// isRequest reports whether the call is an external request, rather than a call from a service or a
+// consumer.
 func (c *call) isRequest() bool { return c.instance < 0 && c.caller >= 0 }
 
-// newCall is a call, with nothing of an earlier one but its life.
+// newCall allocates a call. A reused slot is reset, except for its generation and its entry in
+// Run.working.
 func (r *Run) newCall() callID {
-	id := r.unused
-	if id == nobody {
-		r.calls = append(r.calls, call{life: 1})
+	id := r.freeList
+	if id == noCall {
+		r.calls = append(r.calls, call{generation: 1})
 		id = callID(len(r.calls) - 1)
 	} else {
-		r.unused = r.calls[id].next
+		r.freeList = r.calls[id].next
 	}
 	c := &r.calls[id]
-	r.live++
-	*c = call{life: c.life, listed: c.listed, weight: 1, begun: sim.Never, by: nobody, asks: nobody, next: nobody, instance: -1, used: true}
+	r.liveCalls++
+	*c = call{generation: c.generation, inWorkingList: c.inWorkingList, weight: 1, startedAt: sim.Never, parent: noCall, child: noCall, next: noCall, instance: -1, inUse: true}
 	return id
 }
 
-// drop ends a call.
-func (r *Run) drop(id callID) {
+// freeCall returns a call's slot to the free list and invalidates its pending events.
+func (r *Run) freeCall(id callID) {
 	c := &r.calls[id]
-	r.live--
-	c.life++
-	c.used, c.there, c.next = false, false, r.unused
-	r.unused = id
+	r.liveCalls--
+	c.generation++
+	c.inUse, c.atInstance, c.next = false, false, r.freeList
+	r.freeList = id
 }
 
-// proceed lets a call go on when its last step is done.
-func (r *Run) proceed(now sim.Time, id callID) {
+// runNextStep continues a call after its previous step: it makes the next downstream call,
+// publishes a record, or finishes.
+func (r *Run) runNextStep(now sim.Time, id callID) {
 	c := &r.calls[id]
 	switch {
-	case int(c.step) < len(r.parties[c.party].calls):
-		r.ask(now, id)
+	case int(c.step) < len(r.participants[c.participant].downstream):
+		r.callDownstream(now, id)
 	case c.instance < 0:
-		r.ends(now, id, true)
-	case r.parties[c.party].publishes:
-		c.posted = true
-		at := int(c.instance - r.parties[c.party].first)
-		r.o.Outside.Publish(now, Publication{int(c.party), at, int(c.caller), c.since, int64(id)<<lifeBits | int64(c.life)})
+		r.completeRequest(now, id, true)
+	case r.participants[c.participant].publishes:
+		c.awaitsPublish = true
+		at := int(c.instance - r.participants[c.participant].firstInstance)
+		r.opts.Environment.Publish(now, Publication{int(c.participant), at, int(c.caller), c.requestStart, int64(id)<<generationBits | int64(c.generation)})
 	default:
-		r.finish(now, id, true)
+		r.finishCall(now, id, true)
 	}
 }
 
-// Published tells how a publication has ended. Who waits for it goes on after what happens now.
-func (r *Run) Published(now sim.Time, ticket int64, good bool) {
-	id, what := callID(ticket>>lifeBits), callPublished
-	if !good {
-		what = callRefused
+// CompletePublish reports the outcome of a Publication. The waiting call resumes after the events
+// that are already scheduled for now.
+func (r *Run) CompletePublish(now sim.Time, ticket int64, succeeded bool) {
+	id, event := callID(ticket>>generationBits), evPublishAcked
+	if !succeeded {
+		event = evPublishFailed
 	}
-	if r.calls[id].life == uint32(ticket) {
-		r.schedule(now, what, id)
+	if r.calls[id].generation == uint32(ticket) {
+		r.schedule(now, event, id)
 	}
 }
 
-// ask has a call make the next one that it needs.
-func (r *Run) ask(now sim.Time, by callID) {
-	if r.live >= r.nextMerge {
+// callDownstream makes the next downstream call on behalf of parent.
+func (r *Run) callDownstream(now sim.Time, parent callID) {
+	if r.liveCalls >= r.nextMergeAt {
 		r.mergeQueues(now)
 	}
-	if r.calls[by].weight > 1 {
-		r.spread(now, by)
+	if r.calls[parent].weight > 1 {
+		r.spreadRetry(now, parent)
 	}
-	r.send(now, by)
+	r.sendCall(now, parent)
 }
 
-// send makes a call to the next instance in turn.
-func (r *Run) send(now sim.Time, by callID) {
+// sendCall sends a new call to the next instance of the downstream service, in round-robin order.
+func (r *Run) sendCall(now sim.Time, parent callID) {
 	id := r.newCall()
-	asker, c := &r.calls[by], &r.calls[id]
-	p := &r.parties[asker.party]
-	to := partyID(p.calls[asker.step])
-	s := &r.parties[to]
-	asker.asks, c.by, c.party, c.instance = id, by, to, s.first+s.turn
-	c.since, c.caller, c.asked, c.weight = asker.since, asker.caller, now, asker.weight
-	if s.turn++; s.turn == s.count {
-		s.turn = 0
+	parentCall, c := &r.calls[parent], &r.calls[id]
+	p := &r.participants[parentCall.participant]
+	to := participantID(p.downstream[parentCall.step])
+	s := &r.participants[to]
+	parentCall.child, c.parent, c.participant, c.instance = id, parent, to, s.firstInstance+s.nextInstance
+	c.requestStart, c.caller, c.sentAt, c.weight = parentCall.requestStart, parentCall.caller, now, parentCall.weight
+	if s.nextInstance++; s.nextInstance == s.instanceCount {
+		s.nextInstance = 0
 	}
 	if p.timeout < forever {
-		if p.tries.add(try{now.Add(p.timeout), id, c.life}, r.calls) {
-			r.o.Engine.Schedule(now.Add(p.timeout), r.o.Kind, asker.party, triesAge<<lifeBits)
+		if p.timeouts.add(attempt{now.Add(p.timeout), id, c.generation}, r.calls) {
+			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.participant, evTimeoutCheck<<generationBits)
 		}
 	}
-	if s.network > 0 {
-		r.schedule(now.Add(s.network), callComes, id)
+	if s.networkDelay > 0 {
+		r.schedule(now.Add(s.networkDelay), evCallArrival, id)
 		return
 	}
-	r.arrive(now, id)
+	r.onCallArrival(now, id)
 }
 
-// arrive is a call at its instance, where it waits for a thread.
-func (r *Run) arrive(now sim.Time, id callID) {
+// onCallArrival handles a call that reaches its instance, where it either gets a thread or joins
+// the queue.
+func (r *Run) onCallArrival(now sim.Time, id callID) {
 	c := &r.calls[id]
-	at := &r.instances[c.instance]
-	c.there = at.down == 0
-	for c.weight > 1 && c.there && at.free > 0 {
-		at.free--
-		r.begin(now, r.splitOne(now, id))
+	inst := &r.instances[c.instance]
+	c.atInstance = inst.activeCrashes == 0
+	for c.weight > 1 && c.atInstance && inst.freeThreads > 0 {
+		inst.freeThreads--
+		r.startWork(now, r.splitOne(now, id))
 		c = &r.calls[id]
 	}
 	switch {
-	case !c.there: // nothing listens
-		r.answer(now, id, false)
-	case at.free > 0:
-		at.free--
-		r.begin(now, id)
-	case at.first == nobody:
-		at.first, at.last = id, id
-	case r.merging && r.mergeIntoLast(now, at, id):
+	case !c.atInstance: // the instance is down
+		r.sendResponse(now, id, false)
+	case inst.freeThreads > 0:
+		inst.freeThreads--
+		r.startWork(now, id)
+	case inst.queueHead == noCall:
+		inst.queueHead, inst.queueTail = id, id
+	case r.hasMerged && r.mergeIntoLast(now, inst, id):
 	default:
-		r.calls[at.last].next, at.last = id, id
+		r.calls[inst.queueTail].next, inst.queueTail = id, id
 	}
 }
 
-// begin gives a call its thread.
-func (r *Run) begin(now sim.Time, id callID) {
+// startWork starts a call's own work on a thread.
+func (r *Run) startWork(now sim.Time, id callID) {
 	c := &r.calls[id]
-	if c.begun = now; !c.listed {
-		c.listed, r.working = true, append(r.working, id)
+	if c.startedAt = now; !c.inWorkingList {
+		c.inWorkingList, r.working = true, append(r.working, id)
 	}
-	s := &r.parties[c.party]
-	r.schedule(now.Add(r.instances[c.instance].takes(s.time.draw(&s.draws))), callWorked, id)
+	s := &r.participants[c.participant]
+	r.schedule(now.Add(r.instances[c.instance].scaledWorkTime(s.serviceTime.sample(&s.random))), evWorkDone, id)
 }
 
-// worked is the end of a call's own work.
-func (r *Run) worked(now sim.Time, id callID) {
+// onWorkDone handles the end of a call's own work, which may fail at the instance's error rate.
+func (r *Run) onWorkDone(now sim.Time, id callID) {
 	c := &r.calls[id]
-	if works := r.instances[c.instance].works; works < 1 && !r.parties[c.party].draws.Bernoulli(works) {
-		r.finish(now, id, false)
+	if successRate := r.instances[c.instance].successRate; successRate < 1 && !r.participants[c.participant].random.Bernoulli(successRate) {
+		r.finishCall(now, id, false)
 		return
 	}
-	r.proceed(now, id)
+	r.runNextStep(now, id)
 }
 
-// finish frees a call's thread, as its answer is there.
-func (r *Run) finish(now sim.Time, id callID, good bool) {
+// finishCall releases a call's thread to the next queued call and sends the response.
+func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
-	r.charge(now, c)
-	c.begun, c.there = sim.Never, false
-	at := &r.instances[c.instance]
-	switch next := at.first; {
-	case next == nobody:
-		at.free++
+	r.recordThreadTime(now, c)
+	c.startedAt, c.atInstance = sim.Never, false
+	inst := &r.instances[c.instance]
+	switch next := inst.queueHead; {
+	case next == noCall:
+		inst.freeThreads++
 	case r.calls[next].weight > 1:
-		r.begin(now, r.splitOne(now, next))
+		r.startWork(now, r.splitOne(now, next))
 	default:
-		at.first = r.calls[next].next
-		r.begin(now, next)
+		inst.queueHead = r.calls[next].next
+		r.startWork(now, next)
 	}
-	r.answer(now, id, good)
+	r.sendResponse(now, id, succeeded)
 }
 
-// answer sends a call's answer.
-func (r *Run) answer(now sim.Time, id callID, good bool) {
+// sendResponse sends a call's response to its parent, after the network delay.
+func (r *Run) sendResponse(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
-	c.good = good
-	if network := r.parties[c.party].network; network > 0 {
-		r.schedule(now.Add(network), answerComes, id)
+	c.succeeded = succeeded
+	if network := r.participants[c.participant].networkDelay; network > 0 {
+		r.schedule(now.Add(network), evResponseArrival, id)
 		return
 	}
-	r.deliver(now, id)
+	r.deliverResponse(now, id)
 }
 
-// charge counts the time of a call's thread, from begin to now.
-func (r *Run) charge(now sim.Time, c *call) {
-	if from, until := max(c.begun, r.o.Start), min(now, r.o.End); until > from {
-		r.parties[c.party].used += until.Sub(from)
+// recordThreadTime adds the time for which a call has held its thread to the service's busy time.
+func (r *Run) recordThreadTime(now sim.Time, c *call) {
+	if from, until := max(c.startedAt, r.opts.Start), min(now, r.opts.End); until > from {
+		r.participants[c.participant].busyTime += until.Sub(from)
 	}
 }
 
-// deliver takes a call's answer to who waits for it.
-func (r *Run) deliver(now sim.Time, id callID) {
-	by, good := r.calls[id].by, r.calls[id].good
-	r.drop(id)
-	if by == nobody {
+// deliverResponse passes a call's response to its parent, if the parent is still waiting.
+func (r *Run) deliverResponse(now sim.Time, id callID) {
+	parent, succeeded := r.calls[id].parent, r.calls[id].succeeded
+	r.freeCall(id)
+	if parent == noCall {
 		return
 	}
-	c := &r.calls[by]
-	c.asks = nobody
-	if !good {
-		r.failed(now, by)
+	c := &r.calls[parent]
+	c.child = noCall
+	if !succeeded {
+		r.onAttemptFailed(now, parent)
 		return
 	}
 	c.step++
-	c.tries = 0
-	r.proceed(now, by)
+	c.failedAttempts = 0
+	r.runNextStep(now, parent)
 }
 
-// failed is a try that had an error, or no answer in time.
-func (r *Run) failed(now sim.Time, id callID) {
+// onAttemptFailed handles an attempt that returned an error or timed out, by retrying or failing
+// the call.
+func (r *Run) onAttemptFailed(now sim.Time, id callID) {
 	c := &r.calls[id]
-	p := &r.parties[c.party]
-	c.tries++
+	p := &r.participants[c.participant]
+	c.failedAttempts++
 	switch {
-	case int(c.tries) <= p.retries && p.backoff == 0:
-		r.ask(now, id)
-	case int(c.tries) <= p.retries:
-		if c.isRequest() && (!r.mayWait(now, id) || r.mergeBackoff(now, id)) {
+	case int(c.failedAttempts) <= p.retries && p.backoff == 0:
+		r.callDownstream(now, id)
+	case int(c.failedAttempts) <= p.retries:
+		if c.isRequest() && (!r.admitToRetryBuffer(now, id) || r.mergeBackoff(now, id)) {
 			return
 		}
-		r.schedule(now.Add(p.backoff), callRetries, id)
+		r.schedule(now.Add(p.backoff), evRetry, id)
 	case c.instance < 0:
-		r.ends(now, id, false)
+		r.completeRequest(now, id, false)
 	default:
-		r.finish(now, id, false)
+		r.finishCall(now, id, false)
 	}
 }
 
-// retry is the end of a pause before another try.
+// retry makes the next attempt of a call after its backoff.
 func (r *Run) retry(now sim.Time, id callID) {
 	if c := &r.calls[id]; c.isRequest() {
-		r.loads[c.caller].waiting -= c.weight
+		r.sources[c.caller].awaitingRetry -= c.weight
 	}
-	r.ask(now, id)
+	r.callDownstream(now, id)
 }

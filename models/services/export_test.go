@@ -1,13 +1,14 @@
 package services
 
-// MergeAbove sets the number of calls in memory above which waiting calls are merged.
-func (r *Run) MergeAbove(calls int) { r.mergeAbove, r.nextMerge = calls, calls }
+// SetMergeThreshold sets the number of calls in memory above which waiting calls are merged.
+func (r *Run) SetMergeThreshold(calls int) { r.mergeThreshold, r.nextMergeAt = calls, calls }
 
-// Stored is the largest number of calls that were in memory at once, plus the tries that are now.
-func (r *Run) Stored() int {
+// StoredEntries returns the largest number of calls that were in memory at once, plus the attempts
+// that are now in timeout queues.
+func (r *Run) StoredEntries() int {
 	n := len(r.calls)
-	for i := range r.parties {
-		n += len(r.parties[i].tries.tries)
+	for i := range r.participants {
+		n += len(r.participants[i].timeouts.attempts)
 	}
 	return n
 }

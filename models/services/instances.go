@@ -10,113 +10,115 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// An instance is a process of a service.
+// An instance is one process of a service.
 type instance struct {
-	service     int32
-	free        int32  // threads
-	first, last callID // that wait for one
-	down        int32  // faults that keep it down
-	slow        float64
-	works       float64 // share of its answers that are no errors
-	troubles    []Trouble
+	service              int32
+	freeThreads          int32  // number of idle threads
+	queueHead, queueTail callID // FIFO queue of calls that wait for a thread
+	activeCrashes        int32  // number of active faults that keep the instance down
+	slowdown             float64
+	successRate          float64 // fraction of responses that are not errors
+	faults               []InstanceFault
 }
 
-// takes is how long work takes there that is begun now.
-func (i *instance) takes(work time.Duration) time.Duration {
-	if i.slow == 1 {
+// scaledWorkTime returns how long work that starts now takes on the instance, given its current
+// slowdown.
+func (i *instance) scaledWorkTime(work time.Duration) time.Duration {
+	if i.slowdown == 1 {
 		return work
 	}
-	return time.Duration(min(float64(work)*i.slow, math.MaxInt64/2))
+	return time.Duration(min(float64(work)*i.slowdown, math.MaxInt64/2))
 }
 
-// A Trouble is what is wrong with an instance.
-type Trouble struct {
-	Slow   float64 // how many times longer work takes; 1: as long
-	Errors float64 // share of its answers
-	Down   bool
+// An InstanceFault describes how a fault degrades a service instance.
+type InstanceFault struct {
+	Slowdown  float64 // factor by which work takes longer; 1 for no slowdown
+	ErrorRate float64 // fraction of responses that are errors
+	Down      bool
 }
 
-// TroubleOf is that of a fault that hits services.
-func TroubleOf(f *scenario.Fault) Trouble {
-	return Trouble{Slow: max(1, f.Factor), Errors: f.Share, Down: f.Kind == scenario.ServiceCrash}
+// InstanceFaultOf returns the effect of a scenario's service fault on an instance.
+func InstanceFaultOf(f *scenario.Fault) InstanceFault {
+	return InstanceFault{Slowdown: max(1, f.Factor), ErrorRate: f.Share, Down: f.Kind == scenario.ServiceCrash}
 }
 
-// Break begins a trouble of an instance, from 0, of a service.
-func (r *Run) Break(now sim.Time, service, number int, t Trouble) {
-	i := r.parties[service].first + int32(number)
-	at := &r.instances[i]
-	at.troubles = append(at.troubles, t)
-	at.sumUp()
+// InjectFault starts a fault on one instance of a service. Instances are numbered from 0.
+func (r *Run) InjectFault(now sim.Time, service, number int, t InstanceFault) {
+	i := r.participants[service].firstInstance + int32(number)
+	inst := &r.instances[i]
+	inst.faults = append(inst.faults, t)
+	inst.applyFaults()
 	if t.Down {
-		if at.down++; at.down == 1 {
-			r.crash(now, i)
+		if inst.activeCrashes++; inst.activeCrashes == 1 {
+			r.crashInstance(now, i)
 		}
 	}
 }
 
-// Heal ends it.
-func (r *Run) Heal(service, number int, t Trouble) {
-	at := &r.instances[r.parties[service].first+int32(number)]
-	if i := slices.Index(at.troubles, t); i >= 0 {
-		at.troubles = slices.Delete(at.troubles, i, i+1)
-		at.sumUp()
+// ClearFault ends a fault that InjectFault started.
+func (r *Run) ClearFault(service, number int, t InstanceFault) {
+	inst := &r.instances[r.participants[service].firstInstance+int32(number)]
+	if i := slices.Index(inst.faults, t); i >= 0 {
+		inst.faults = slices.Delete(inst.faults, i, i+1)
+		inst.applyFaults()
 		if t.Down {
-			at.down--
+			inst.activeCrashes--
 		}
 	}
 }
 
-func (i *instance) sumUp() {
-	i.slow, i.works = 1, 1
-	for _, t := range i.troubles {
-		i.slow *= t.Slow
-		i.works *= 1 - t.Errors
+func (i *instance) applyFaults() {
+	i.slowdown, i.successRate = 1, 1
+	for _, t := range i.faults {
+		i.slowdown *= t.Slowdown
+		i.successRate *= 1 - t.ErrorRate
 	}
 }
 
-// crash ends all that an instance works on. Who waits for it hears so at once, as its connection is closed.
-func (r *Run) crash(now sim.Time, i int32) {
-	at := &r.instances[i]
-	at.free, at.first, at.last = int32(r.o.Services[at.service].Threads), nobody, nobody
+// crashInstance aborts all calls at an instance. Their callers fail immediately, because their
+// connections are closed.
+func (r *Run) crashInstance(now sim.Time, i int32) {
+	inst := &r.instances[i]
+	inst.freeThreads, inst.queueHead, inst.queueTail = int32(r.opts.Services[inst.service].Threads), noCall, noCall
 	r.scratch = r.scratch[:0]
 	for id := range r.calls {
 		c := &r.calls[id]
-		if !c.there || c.instance != i {
+		if !c.atInstance || c.instance != i {
 			continue
 		}
-		if c.begun != sim.Never {
-			r.charge(now, c)
+		if c.startedAt != sim.Never {
+			r.recordThreadTime(now, c)
 		}
-		if c.asks != nobody {
-			r.calls[c.asks].by = nobody
+		if c.child != noCall {
+			r.calls[c.child].parent = noCall
 		}
-		if c.by != nobody {
-			r.calls[c.by].asks = nobody
-			r.scratch = append(r.scratch, c.by)
+		if c.parent != noCall {
+			r.calls[c.parent].child = noCall
+			r.scratch = append(r.scratch, c.parent)
 		}
-		r.drop(callID(id))
+		r.freeCall(callID(id))
 	}
-	for _, by := range r.scratch {
-		r.failed(now, by)
+	for _, parent := range r.scratch {
+		r.onAttemptFailed(now, parent)
 	}
 }
 
-// A law is that of a random time, with what its draws have in common.
-type law struct {
+// A timeDistribution is the distribution of a service time, with its parameters precomputed.
+type timeDistribution struct {
 	kind  scenario.Distribution
 	time  time.Duration
 	sigma float64
 }
 
-func newLaw(t *scenario.ServiceTime) law {
-	l := law{kind: t.Distribution, time: t.Time}
+func newTimeDistribution(t *scenario.ServiceTime) timeDistribution {
+	l := timeDistribution{kind: t.Distribution, time: t.Time}
 	if l.kind == scenario.LognormalTime {
 		l.sigma = math.Log(float64(t.P99)/float64(t.Time)) / rng.Z99
 	}
 	return l
 }
 
-func (l *law) draw(s *rng.Stream) time.Duration {
+func (l *timeDistribution) sample(s *rng.Stream) time.Duration {
 	switch l.kind {
 	case scenario.ExponentialTime:
 		return s.ExpDuration(l.time)

@@ -1,108 +1,112 @@
 package services
 
 import (
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A load is requests from outside, and what became of them.
-type load struct {
-	arrivals workload.Arrivals
-	waiting  int64 // for a retry
-	buffer   int64
-	seen     tally.Requests
+// A requestSource generates external requests and counts their outcomes.
+type requestSource struct {
+	arrivals        workload.Arrivals
+	awaitingRetry   int64 // number of requests that are backing off before a retry
+	retryBufferSize int64
+	counts          tally.RequestCounts
 
-	backingOff map[mergeKey]callID // the requests whose backoff began in slot, while very many wait
-	slot       sim.Time
+	backingOff  map[mergeKey]callID // requests whose backoff began in backoffSlot; used only under overload
+	backoffSlot sim.Time
 }
 
-// nextRequest plans the next request, if it comes before their end.
-func (r *Run) nextRequest(i int) {
-	if at := r.loads[i].arrivals.Next(); at < r.o.End-r.o.Start {
-		r.o.Engine.Schedule(r.o.Start+at, r.o.Kind, sim.Entity(i), requestComes<<lifeBits)
+// scheduleNextRequest schedules the next request of source i, unless it would arrive after
+// Options.End.
+func (r *Run) scheduleNextRequest(i int) {
+	if at := r.sources[i].arrivals.Next(); at < r.opts.End-r.opts.Start {
+		r.opts.Engine.Schedule(r.opts.Start+at, r.opts.EventKind, sim.Entity(i), evRequestArrival<<generationBits)
 	}
 }
 
 func (r *Run) onRequest(now sim.Time, i int) {
-	r.nextRequest(i)
-	r.Request(now, i)
+	r.scheduleNextRequest(i)
+	r.StartRequest(now, i)
 }
 
-// Ask has a reader call its services, from an instant on. Outside.Answered has who and tag when all have answered,
-// or one has failed and the reader does not insist.
-func (r *Run) Ask(at sim.Time, reader int, who int32, tag int64) {
+// CallFromConsumer makes a consumer of a group call the group's services, starting at the given
+// time. Environment.OnResponse receives consumerID and tag when all services have responded, or
+// when one has failed and the group does not retry.
+func (r *Run) CallFromConsumer(at sim.Time, group int, consumerID int32, tag int64) {
 	id := r.newCall()
 	c := &r.calls[id]
-	c.party, c.caller, c.who, c.tag = partyID(len(r.o.Services)+len(r.loads)+reader), -1, who, tag
-	r.schedule(at, callRetries, id)
+	c.participant, c.caller, c.consumerID, c.tag = participantID(len(r.opts.Services)+len(r.sources)+group), -1, consumerID, tag
+	r.schedule(at, evRetry, id)
 }
 
-// ends is the last answer to who calls from outside, or the last failure.
-func (r *Run) ends(now sim.Time, id callID, good bool) {
+// completeRequest records the final outcome of an external request or of a consumer's call.
+func (r *Run) completeRequest(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
-	caller, since, who, tag, weight := c.caller, c.since, c.who, c.tag, c.weight
-	r.drop(id)
+	caller, since, consumerID, tag, weight := c.caller, c.requestStart, c.consumerID, c.tag, c.weight
+	r.freeCall(id)
 	if caller < 0 {
-		r.o.Outside.Answered(now, who, tag, good)
+		r.opts.Environment.OnResponse(now, consumerID, tag, succeeded)
 		return
 	}
-	seen := &r.loads[caller].seen
-	if !good {
-		seen.Failed += weight
-		r.tell(now, since, caller, Failed, weight)
+	counts := &r.sources[caller].counts
+	if !succeeded {
+		counts.Failed += weight
+		r.reportOutcome(now, since, caller, Failed, weight)
 		return
 	}
-	seen.Answered++
-	r.tell(now, since, caller, Answered, 1)
-	if since >= r.o.Warm {
-		seen.Latency.Add(int64(now.Sub(since)), 1)
+	counts.Answered++
+	r.reportOutcome(now, since, caller, Answered, 1)
+	if since >= r.opts.WarmupEnd {
+		counts.Latency.Add(int64(now.Sub(since)), 1)
 	}
 }
 
-func (r *Run) tell(now, since sim.Time, caller int32, how End, requests int64) {
-	if r.o.Ended == nil {
+func (r *Run) reportOutcome(now, since sim.Time, caller int32, outcome RequestOutcome, requests int64) {
+	if r.opts.OnRequestEnd == nil {
 		return
 	}
 	for range requests {
-		r.o.Ended(now, since, int(caller), how)
+		r.opts.OnRequestEnd(now, since, int(caller), outcome)
 	}
 }
 
-// mayWait lets a request wait for a retry, or drops it where too many do. Of a merged request, as many wait as there is room for.
-func (r *Run) mayWait(now sim.Time, id callID) bool {
+// admitToRetryBuffer reserves room for a request that must wait for a retry, and reports whether it
+// was admitted. A request that does not fit is dropped. A merged request is admitted up to the room
+// that is left.
+func (r *Run) admitToRetryBuffer(now sim.Time, id callID) bool {
 	c := &r.calls[id]
-	l := &r.loads[c.caller]
-	if excess := c.weight - (l.buffer - l.waiting); excess > 0 {
-		l.seen.Dropped += excess
-		r.tell(now, c.since, c.caller, Dropped, excess)
+	l := &r.sources[c.caller]
+	if excess := c.weight - (l.retryBufferSize - l.awaitingRetry); excess > 0 {
+		l.counts.Dropped += excess
+		r.reportOutcome(now, c.requestStart, c.caller, Dropped, excess)
 		if c.weight -= excess; c.weight == 0 {
-			r.drop(id)
+			r.freeCall(id)
 			return false
 		}
 	}
-	l.waiting += c.weight
+	l.awaitingRetry += c.weight
 	return true
 }
 
-// Requests says what has become of each of Options.Requests by now.
-func (r *Run) Requests() []tally.Requests {
-	all := make([]tally.Requests, len(r.loads))
-	for i := range r.loads {
-		all[i] = r.loads[i].seen
+// RequestCounts returns the outcomes so far for each element of Options.Requests.
+func (r *Run) RequestCounts() []tally.RequestCounts {
+	all := make([]tally.RequestCounts, len(r.sources))
+	for i := range r.sources {
+		all[i] = r.sources[i].counts
 	}
 	for i := range r.calls {
-		if c := &r.calls[i]; c.used && c.isRequest() {
+		if c := &r.calls[i]; c.inUse && c.isRequest() {
 			all[c.caller].InFlight += c.weight
 		}
 	}
 	return all
 }
 
-// SoFar is how many requests came and were answered until now.
-func (r *Run) SoFar() (total, answered int64) {
-	for i := range r.loads {
-		total, answered = total+r.loads[i].seen.Total, answered+r.loads[i].seen.Answered
+// RequestTotals returns how many requests have arrived and how many have been answered so far.
+func (r *Run) RequestTotals() (total, answered int64) {
+	for i := range r.sources {
+		total, answered = total+r.sources[i].counts.Total, answered+r.sources[i].counts.Answered
 	}
 	return total, answered
 }

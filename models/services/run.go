@@ -1,13 +1,15 @@
-// Package services is services that call each other and wait for the answer: instances, their
-// threads and queues, timeouts and retries, and who asks them from outside. It runs within
-// another model's events and knows nothing of what else happens there.
+// Package services simulates services that call each other synchronously: their instances, thread
+// pools, queues, timeouts and retries, and the external requests that drive them. It runs inside
+// another model's event loop and is independent of that model.
 //
-// A call takes a thread of one instance for its own time and for as long as it waits for the calls that it
-// makes, one after the other. Calls go to instances in turn, and wait there for a free thread in the order in
-// which they came. Who gives up a call does not stop the work on it: that is how retries can keep a service down
-// whose trouble is over (Bronson et al., Metastable Failures in Distributed Systems, HotOS '21).
+// A call holds a thread of one instance for its own service time and while it waits for its
+// downstream calls, which it makes one after another. Calls are sent to instances round-robin and
+// wait for a thread in FIFO order. A caller that abandons a call does not stop the work on it,
+// which is how retries can keep a service down after the original fault has ended (Bronson et al.,
+// Metastable Failures in Distributed Systems, HotOS '21).
 //
-// Queues have no limit. Very long ones are stored as merged calls (backlog.go), so that memory stays bounded.
+// Queues have no limit. Very long ones are stored as merged calls (backlog.go), so that memory
+// stays bounded.
 package services
 
 import (
@@ -22,192 +24,194 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Options say what there is, and in whose events it runs.
+// Options configures the services to simulate and the event engine that runs them.
 type Options struct {
-	Services []scenario.Service
-	Requests []scenario.Requests
-	Curves   []*workload.Curve // rates of Requests; nil: they are made with Run.Request
-	Readers  [][]int           // the services that each of those calls who do so with Ask
-	GivesUp  []bool            // by reader: a call that fails ends what it has asked for; else, and where this is nil, it is repeated
-	Seed     uint64
-	Outside  Outside                                        // nil: nobody publishes, and there are no Readers
-	Ended    func(now, since sim.Time, caller int, how End) // is told of each request; may be nil
+	Services        []scenario.Service
+	Requests        []scenario.RequestSource
+	Curves          []*workload.Curve // rate of each of Requests; if nil, use Run.StartRequest
+	ConsumerCalls   [][]int           // the services that each consumer group calls
+	ConsumerGivesUp []bool            // per group, whether a failed call is final; if false or nil, it is retried
+	Seed            uint64
+	Environment     Environment                                                   // may be nil if nothing publishes and ConsumerCalls is empty
+	OnRequestEnd    func(now, since sim.Time, caller int, outcome RequestOutcome) // called with each request's outcome; may be nil
 
-	Engine *sim.Engine
-	Kind   sim.Kind // of all its events, which go to On
-	Start  sim.Time // when requests begin to come
-	Warm   sim.Time // from when on latencies count
-	End    sim.Time // of the requests
+	Engine    *sim.Engine
+	EventKind sim.Kind // kind of all scheduled events; pass them to Run.HandleEvent
+	Start     sim.Time // when requests start to arrive
+	WarmupEnd sim.Time // latency is recorded for requests that start at or after this time
+	End       sim.Time // when requests stop arriving
 }
 
-// Outside is what services have to do with what they know nothing of.
-type Outside interface {
-	// Publish takes what a call publishes. Whoever does so tells with Published how it ended.
+// Environment connects the services to the surrounding model, which handles published records and
+// runs the consumers.
+type Environment interface {
+	// Publish accepts a record from a call. The implementation must report the outcome with
+	// Run.CompletePublish.
 	Publish(now sim.Time, p Publication)
-	// Answered ends what Ask began.
-	Answered(now sim.Time, who int32, tag int64, good bool)
+	// OnResponse reports the outcome of a call that was started with Run.CallFromConsumer.
+	OnResponse(now sim.Time, consumerID int32, tag int64, succeeded bool)
 }
 
-// A Publication is what a call publishes.
+// A Publication is a record that a service publishes while handling a call.
 type Publication struct {
 	Service, Instance int
-	Caller            int      // whose request it comes from, in Options.Requests; -1: nobody's
-	Since             sim.Time // when that was first made
-	Ticket            int64    // for Published
+	Caller            int      // index into Options.Requests of the originating request; -1 if none
+	RequestStart      sim.Time // when the originating request was first made
+	Ticket            int64    // identifies the publication to Run.CompletePublish
 }
 
-// A Run is the services of one replication.
+// A Run holds the state of all services during one replication.
 type Run struct {
-	o         Options
-	parties   []party // services, then requests, then readers
-	instances []instance
-	calls     []call
-	unused    callID   // the first of those that can be used again
-	working   []callID // calls that have had a thread since the last Used; far fewer than wait in an overload
-	scratch   []callID
-	loads     []load
+	opts         Options
+	participants []participant // services, then request sources, then consumer groups
+	instances    []instance
+	calls        []call
+	freeList     callID   // first call slot that is free for reuse
+	working      []callID // calls that have held a thread since the last ThreadUsage call
+	scratch      []callID
+	sources      []requestSource
 
-	live       int  // calls in use
-	mergeAbove int  // the constant, except in tests
-	nextMerge  int  // the value of live at which queues are merged next
-	merging    bool // they have been merged before
-	precision  int  // of merged calls, in bits
+	liveCalls      int  // number of call slots in use
+	mergeThreshold int  // defaultMergeThreshold, except in tests
+	nextMergeAt    int  // value of liveCalls at which queues are next merged
+	hasMerged      bool // queues have been merged at least once in this run
+	mergePrecision int  // time precision of merged calls, in bits
 }
 
-// What events happen to: indices in Run.calls and Run.parties.
+// The entities that events refer to: indices into Run.calls and Run.participants.
 type (
-	callID  = sim.Entity
-	partyID = sim.Entity
+	callID        = sim.Entity
+	participantID = sim.Entity
 )
 
-const nobody callID = -1
+const noCall callID = -1
 
-// A party is who makes calls: a service, or somebody outside.
-type party struct {
-	calls   []int
-	timeout time.Duration
-	retries int
-	backoff time.Duration
-	tries   patience
+// A participant is anything that makes calls: a service, a request source or a consumer group.
+type participant struct {
+	downstream []int
+	timeout    time.Duration
+	retries    int
+	backoff    time.Duration
+	timeouts   timeoutQueue
 
-	// Of a service.
-	publishes    bool
-	first, count int32 // instances
-	turn         int32 // whose turn it is
-	network      time.Duration
-	time         law
-	draws        rng.Stream
-	used         time.Duration // of threads, while there were requests
+	// The remaining fields apply only to services.
+	publishes                    bool
+	firstInstance, instanceCount int32 // the service's range in Run.instances
+	nextInstance                 int32 // round-robin position within the service's instances
+	networkDelay                 time.Duration
+	serviceTime                  timeDistribution
+	random                       rng.Stream
+	busyTime                     time.Duration // thread time used between Options.Start and Options.End
 }
 
-// New returns services that have nothing to do yet, and schedules the first requests.
+// New returns a Run with idle services and schedules the first requests.
 func New(o Options) *Run {
-	r := &Run{o: o, unused: nobody, mergeAbove: mergeAbove, nextMerge: mergeAbove, precision: timeBits}
+	r := &Run{opts: o, freeList: noCall, mergeThreshold: defaultMergeThreshold, nextMergeAt: defaultMergeThreshold, mergePrecision: mergePrecisionBits}
 	for i := range o.Services {
 		s := &o.Services[i]
-		r.parties = append(r.parties, party{
-			calls: s.Calls, timeout: s.Timeout, retries: s.Retries, backoff: s.Backoff, first: int32(len(r.instances)), count: int32(s.Instances),
-			network: s.Network, publishes: s.Publishes != nil, time: newLaw(&s.Time), draws: rng.New(o.Seed, "service/"+s.Name, "times"),
+		r.participants = append(r.participants, participant{
+			downstream: s.Calls, timeout: s.Timeout, retries: s.Retries, backoff: s.Backoff, firstInstance: int32(len(r.instances)), instanceCount: int32(s.Instances),
+			networkDelay: s.Network, publishes: s.Publishes != nil, serviceTime: newTimeDistribution(&s.Time), random: rng.New(o.Seed, "service/"+s.Name, "times"),
 		})
 		for range s.Instances {
-			r.instances = append(r.instances, instance{service: int32(i), free: int32(s.Threads), first: nobody, last: nobody, slow: 1, works: 1})
+			r.instances = append(r.instances, instance{service: int32(i), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdown: 1, successRate: 1})
 		}
 	}
 	for i := range o.Requests {
 		q := &o.Requests[i]
-		r.parties = append(r.parties, party{calls: []int{q.To}, timeout: q.Timeout, retries: q.Retries, backoff: q.Backoff})
-		r.loads = append(r.loads, load{buffer: int64(q.Buffer)})
+		r.participants = append(r.participants, participant{downstream: []int{q.To}, timeout: q.Timeout, retries: q.Retries, backoff: q.Backoff})
+		r.sources = append(r.sources, requestSource{retryBufferSize: int64(q.Buffer)})
 		if o.Curves != nil {
-			r.loads[i].arrivals = workload.NewArrivals(o.Curves[i], q.Arrivals, 0, 1, rng.New(o.Seed, "requests/"+q.Name, "arrivals"))
-			r.nextRequest(i)
+			r.sources[i].arrivals = workload.NewArrivals(o.Curves[i], q.Arrivals, 0, 1, rng.New(o.Seed, "requests/"+q.Name, "arrivals"))
+			r.scheduleNextRequest(i)
 		}
 	}
-	for i, calls := range o.Readers {
-		p := party{calls: calls, timeout: forever, retries: math.MaxInt32, backoff: scenario.CallAgain}
-		if o.GivesUp != nil && o.GivesUp[i] {
+	for i, calls := range o.ConsumerCalls {
+		p := participant{downstream: calls, timeout: forever, retries: math.MaxInt32, backoff: scenario.DefaultCallBackoff}
+		if o.ConsumerGivesUp != nil && o.ConsumerGivesUp[i] {
 			p.retries = 0
 		}
-		r.parties = append(r.parties, p)
+		r.participants = append(r.participants, p)
 	}
 	return r
 }
 
-// What an event is about.
+// The event types. An event's entity is a call unless noted otherwise.
 const (
-	requestComes  int64 = iota // entity: which requests
-	triesAge                   // entity: whose tries; the oldest may have taken too long
-	callComes                  // entity: a call, as in all that follow; it has come through the network
-	callWorked                 // its own work is done
-	answerComes                // its answer has come through the network
-	callRetries                // it tries again, or for the first time
-	callPublished              // what it published is there
-	callRefused                // or is not
-	callDeadline               // it was split from a merged call, and its caller may have waited too long
+	evRequestArrival  int64 = iota // a request arrives; the entity is its source
+	evTimeoutCheck                 // the oldest attempt may have expired; the entity is a participant
+	evCallArrival                  // a call reaches its instance over the network
+	evWorkDone                     // a call's own work is finished
+	evResponseArrival              // a call's response reaches its parent over the network
+	evRetry                        // a call makes its next or first attempt
+	evPublishAcked                 // a call's published record was acknowledged
+	evPublishFailed                // a call's published record was rejected
+	evDeadline                     // a call that was split from a merged call may have expired
 )
 
-const lifeBits = 32
+const generationBits = 32
 
-// schedule plans what a call does next. If it has ended by then, nothing happens.
-func (r *Run) schedule(at sim.Time, what int64, id callID) {
-	r.o.Engine.Schedule(at, r.o.Kind, id, what<<lifeBits|int64(r.calls[id].life))
+// schedule schedules an event for a call. The event is ignored if the call has ended by then.
+func (r *Run) schedule(at sim.Time, event int64, id callID) {
+	r.opts.Engine.Schedule(at, r.opts.EventKind, id, event<<generationBits|int64(r.calls[id].generation))
 }
 
-// On lets an event happen, with its entity and its argument.
-func (r *Run) On(now sim.Time, id sim.Entity, arg int64) {
-	what := arg >> lifeBits
-	switch what {
-	case requestComes:
+// HandleEvent processes an event of kind Options.EventKind, given its entity and argument.
+func (r *Run) HandleEvent(now sim.Time, id sim.Entity, arg int64) {
+	event := arg >> generationBits
+	switch event {
+	case evRequestArrival:
 		r.onRequest(now, int(id))
 		return
-	case triesAge:
-		r.onAge(now, id)
+	case evTimeoutCheck:
+		r.onTimeoutCheck(now, id)
 		return
 	}
-	if r.calls[id].life != uint32(arg) {
+	if r.calls[id].generation != uint32(arg) {
 		return
 	}
-	switch what {
-	case callWorked:
-		r.worked(now, id)
-	case callComes:
-		r.arrive(now, id)
-	case answerComes:
-		r.deliver(now, id)
-	case callRetries:
+	switch event {
+	case evWorkDone:
+		r.onWorkDone(now, id)
+	case evCallArrival:
+		r.onCallArrival(now, id)
+	case evResponseArrival:
+		r.deliverResponse(now, id)
+	case evRetry:
 		r.retry(now, id)
-	case callPublished, callRefused:
-		r.finish(now, id, what == callPublished)
-	case callDeadline:
+	case evPublishAcked, evPublishFailed:
+		r.finishCall(now, id, event == evPublishAcked)
+	case evDeadline:
 		r.onDeadline(now, id)
 	}
 }
 
-// Used says how much of the time of its threads each service has used by now.
-func (r *Run) Used(now sim.Time) []tally.Service {
-	all := make([]tally.Service, len(r.o.Services))
+// ThreadUsage returns the available and the busy thread time of each service up to now.
+func (r *Run) ThreadUsage(now sim.Time) []tally.Service {
+	all := make([]tally.Service, len(r.opts.Services))
 	r.working = slices.DeleteFunc(r.working, func(id callID) bool {
 		c := &r.calls[id]
-		if c.listed = c.there && c.begun != sim.Never; c.listed {
-			r.charge(now, c)
-			c.begun = max(c.begun, now)
+		if c.inWorkingList = c.atInstance && c.startedAt != sim.Never; c.inWorkingList {
+			r.recordThreadTime(now, c)
+			c.startedAt = max(c.startedAt, now)
 		}
-		return !c.listed
+		return !c.inWorkingList
 	})
 	for i := range all {
-		s := &r.o.Services[i]
-		all[i] = tally.Service{Threads: float64(s.Instances*s.Threads) * min(now, r.o.End).Sub(r.o.Start).Seconds(), Busy: r.parties[i].used.Seconds()}
+		s := &r.opts.Services[i]
+		all[i] = tally.Service{ThreadSeconds: float64(s.Instances*s.Threads) * min(now, r.opts.End).Sub(r.opts.Start).Seconds(), BusySeconds: r.participants[i].busyTime.Seconds()}
 	}
 	return all
 }
 
-// Busy is which share of a service's threads is busy now.
-func (r *Run) Busy(service int) float64 {
-	s, free := &r.o.Services[service], 0
-	for _, at := range r.instances[r.parties[service].first:][:s.Instances] {
-		free += int(at.free)
+// BusyFraction returns the fraction of a service's threads that are busy now.
+func (r *Run) BusyFraction(service int) float64 {
+	s, free := &r.opts.Services[service], 0
+	for _, inst := range r.instances[r.participants[service].firstInstance:][:s.Instances] {
+		free += int(inst.freeThreads)
 	}
 	return 1 - float64(free)/float64(s.Instances*s.Threads)
 }
 
-// Idle says whether nothing is under way.
-func (r *Run) Idle() bool { return r.live == 0 }
+// IsIdle reports whether no call or request is in progress.
+func (r *Run) IsIdle() bool { return r.liveCalls == 0 }

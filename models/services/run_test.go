@@ -14,10 +14,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// TestEachRequestHasOneEnd: whatever services there are and whatever happens to them, requests add up at any time, and all
-// have an end when the trouble is over.
-func TestEachRequestHasOneEnd(t *testing.T) {
-	effort.Slow(t)
+// TestEachRequestHasExactlyOneOutcome uses random services and faults. The request counts must add
+// up at all times, and every request must finish after the faults end.
+func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	for seed := range uint64(200) {
 		draw := rng.New(seed, "test", "services")
@@ -26,8 +26,8 @@ func TestEachRequestHasOneEnd(t *testing.T) {
 		count := 1 + pick(5)
 		for i := range count {
 			v := scenario.Service{
-				Instances: 1 + pick(4), Threads: 1 + pick(6), Timeout: ever, Retries: pick(3), Backoff: time.Duration(pick(2)) * 10 * time.Millisecond,
-				Network: time.Duration(pick(2)) * time.Millisecond, Time: exponential(time.Duration(pick(10)) * time.Millisecond),
+				Instances: 1 + pick(4), Threads: 1 + pick(6), Timeout: noTimeout, Retries: pick(3), Backoff: time.Duration(pick(2)) * 10 * time.Millisecond,
+				Network: time.Duration(pick(2)) * time.Millisecond, Time: exponentialTime(time.Duration(pick(10)) * time.Millisecond),
 			}
 			if pick(3) > 0 {
 				v.Timeout = time.Duration(1+pick(50)) * time.Millisecond
@@ -39,93 +39,98 @@ func TestEachRequestHasOneEnd(t *testing.T) {
 			}
 			all = append(all, v)
 		}
-		const lasts = 10 * time.Second
-		s := play(float64(50+pick(500)), lasts, scenario.Requests{Timeout: time.Duration(1+pick(200)) * time.Millisecond, Retries: pick(4), Backoff: 50 * time.Millisecond, Buffer: pick(20)}, all...)
-		add := func() {
-			if e := s.run.Requests()[0]; e.Total != e.Answered+e.Failed+e.Dropped+e.InFlight {
+		const duration = 10 * time.Second
+		s := newFixture(float64(50+pick(500)), duration, scenario.RequestSource{Timeout: time.Duration(1+pick(200)) * time.Millisecond, Retries: pick(4), Backoff: 50 * time.Millisecond, Buffer: pick(20)}, all...)
+		checkTotals := func() {
+			if e := s.run.RequestCounts()[0]; e.Total != e.Answered+e.Failed+e.Dropped+e.InFlight {
 				t.Fatalf("seed %d: %d requests, of which %d are answered, %d failed, %d dropped and %d under way", seed, e.Total, e.Answered, e.Failed, e.Dropped, e.InFlight)
 			}
 		}
-		for at := time.Second; at < lasts; at += time.Second {
-			s.until(at)
-			add()
-			x := services.Trouble{Slow: float64(1 + pick(100)), Errors: float64(pick(5)) / 4, Down: pick(3) == 0}
+		for at := time.Second; at < duration; at += time.Second {
+			s.runUntil(at)
+			checkTotals()
+			x := services.InstanceFault{Slowdown: float64(1 + pick(100)), ErrorRate: float64(pick(5)) / 4, Down: pick(3) == 0}
 			service := pick(count)
 			n := pick(all[service].Instances)
-			s.run.Break(sim.Time(at), service, n, x)
-			s.until(at + time.Duration(pick(900))*time.Millisecond)
-			s.run.Heal(service, n, x)
-			add()
+			s.run.InjectFault(sim.Time(at), service, n, x)
+			s.runUntil(at + time.Duration(pick(900))*time.Millisecond)
+			s.run.ClearFault(service, n, x)
+			checkTotals()
 		}
-		if ends := s.until(time.Hour); ends.InFlight > 0 || !s.run.Idle() {
-			t.Fatalf("seed %d: %d requests have no end an hour later", seed, ends.InFlight)
+		if counts := s.runUntil(time.Hour); counts.InFlight > 0 || !s.run.IsIdle() {
+			t.Fatalf("seed %d: %d requests have no end an hour later", seed, counts.InFlight)
 		}
 	}
 }
 
-// TestTheBufferIsFull: of requests that all have to be tried again, those have room that the buffer holds.
-func TestTheBufferIsFull(t *testing.T) {
+// TestFullRetryBufferDropsRequests makes every request need a retry, and checks that only as many
+// are retried as fit in the buffer.
+func TestFullRetryBufferDropsRequests(t *testing.T) {
 	t.Parallel()
-	s := play(100, time.Second, scenario.Requests{Timeout: ever, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{Instances: 1, Threads: 1, Time: fixed(0)})
-	s.run.Break(0, 0, 0, services.Trouble{Slow: 1, Down: true})
-	if e := s.until(time.Hour); e.Failed != 30 || e.Dropped != e.Total-30 {
+	s := newFixture(100, time.Second, scenario.RequestSource{Timeout: noTimeout, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{Instances: 1, Threads: 1, Time: fixedTime(0)})
+	s.run.InjectFault(0, 0, 0, services.InstanceFault{Slowdown: 1, Down: true})
+	if e := s.runUntil(time.Hour); e.Failed != 30 || e.Dropped != e.Total-30 {
 		t.Errorf("of %d requests %d failed and %d are dropped; want 30, and all others", e.Total, e.Failed, e.Dropped)
 	}
 }
 
-// TestWhoWaitsForWhom: one slow store takes all threads of who calls it, and of who calls that.
-func TestWhoWaitsForWhom(t *testing.T) {
+// TestSlowInstanceSaturatesUpstreamServices checks that one slow instance ties up all threads of
+// its direct and indirect callers.
+func TestSlowInstanceSaturatesUpstreamServices(t *testing.T) {
 	t.Parallel()
-	s := play(1000, 20*time.Second, scenario.Requests{Timeout: ever},
-		scenario.Service{Instances: 2, Threads: 20, Time: fixed(0), Calls: []int{1}, Timeout: ever},
-		scenario.Service{Instances: 3, Threads: 7, Time: fixed(0), Calls: []int{2}, Timeout: ever},
-		scenario.Service{Instances: 4, Threads: 8, Time: fixed(5 * time.Millisecond), Timeout: ever})
-	s.until(10 * time.Second)
-	if jams := s.run.Jams(); len(jams) > 0 {
-		t.Errorf("nothing is broken, and %v have no free thread", jams)
+	s := newFixture(1000, 20*time.Second, scenario.RequestSource{Timeout: noTimeout},
+		scenario.Service{Instances: 2, Threads: 20, Time: fixedTime(0), Calls: []int{1}, Timeout: noTimeout},
+		scenario.Service{Instances: 3, Threads: 7, Time: fixedTime(0), Calls: []int{2}, Timeout: noTimeout},
+		scenario.Service{Instances: 4, Threads: 8, Time: fixedTime(5 * time.Millisecond), Timeout: noTimeout})
+	s.runUntil(10 * time.Second)
+	if saturated := s.run.SaturatedServices(); len(saturated) > 0 {
+		t.Errorf("nothing is broken, and %v have no free thread", saturated)
 	}
-	s.run.Break(sim.Time(10*time.Second), 2, 1, services.Trouble{Slow: 1000})
-	s.until(14 * time.Second)
-	if got, want := s.run.Jams(), []services.Jam{{Service: 0, On: 1, Instance: -1}, {Service: 1, On: 2, Instance: 1}}; !slices.Equal(got, want) {
+	s.run.InjectFault(sim.Time(10*time.Second), 2, 1, services.InstanceFault{Slowdown: 1000})
+	s.runUntil(14 * time.Second)
+	if got, want := s.run.SaturatedServices(), []services.Saturation{{Service: 0, BlockedOn: 1, BlockedOnInstance: -1}, {Service: 1, BlockedOn: 2, BlockedOnInstance: 1}}; !slices.Equal(got, want) {
 		t.Errorf("%v; want %v", got, want)
 	}
 }
 
-// A press publishes, and answers after a time.
-type press struct {
-	*stage
+// A fakeEnvironment records publications and consumer responses. It alternately acknowledges and
+// rejects publications.
+type fakeEnvironment struct {
+	*fixture
 	published []services.Publication
-	read      []int64
+	responses []int64
 }
 
-func (p *press) Publish(now sim.Time, x services.Publication) {
+func (p *fakeEnvironment) Publish(now sim.Time, x services.Publication) {
 	p.published = append(p.published, x)
-	p.run.Published(now, x.Ticket, len(p.published)%2 == 1)
+	p.run.CompletePublish(now, x.Ticket, len(p.published)%2 == 1)
 }
 
-func (p *press) Answered(now sim.Time, who int32, tag int64, _ bool) {
-	p.read = append(p.read, int64(now), int64(who), tag)
+func (p *fakeEnvironment) OnResponse(now sim.Time, consumerID int32, tag int64, _ bool) {
+	p.responses = append(p.responses, int64(now), int64(consumerID), tag)
 }
 
-// TestOutside: a service that publishes answers as whoever takes that says, and readers hear when all that they asked has answered.
-func TestOutside(t *testing.T) {
+// TestPublishAndConsumerCallsUseEnvironment checks that a publishing service responds with the
+// outcome that the environment reports, and that a consumer is notified once all of its calls have
+// been answered.
+func TestPublishAndConsumerCallsUseEnvironment(t *testing.T) {
 	t.Parallel()
-	p := &press{stage: &stage{}}
-	curve := scenario.Curve{Shape: scenario.ConstantRate, Peak: unit.Rate(10), Weekend: 1}
+	p := &fakeEnvironment{fixture: &fixture{}}
+	curve := scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(10), Weekend: 1}
 	publishes := 0
 	p.run = services.New(services.Options{
 		Services: []scenario.Service{
-			{Instances: 1, Threads: 1, Time: fixed(time.Millisecond), Publishes: &publishes, Timeout: ever},
-			{Instances: 1, Threads: 1, Time: fixed(2 * time.Millisecond), Timeout: ever},
+			{Instances: 1, Threads: 1, Time: fixedTime(time.Millisecond), Publishes: &publishes, Timeout: noTimeout},
+			{Instances: 1, Threads: 1, Time: fixedTime(2 * time.Millisecond), Timeout: noTimeout},
 		},
-		Requests: []scenario.Requests{{Rate: curve, Arrivals: scenario.Even, Timeout: ever}}, Curves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
-		Readers: [][]int{{1, 1}}, Engine: &p.engine, Kind: 1, End: sim.Time(time.Second), Outside: p,
+		Requests: []scenario.RequestSource{{Rate: curve, Arrivals: scenario.EvenlySpaced, Timeout: noTimeout}}, Curves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
+		ConsumerCalls: [][]int{{1, 1}}, Engine: &p.engine, EventKind: 1, End: sim.Time(time.Second), Environment: p,
 	})
-	p.run.Ask(sim.Time(2*time.Second), 0, 7, 8)
-	if e := p.until(time.Minute); e.Answered != 5 || e.Failed != 5 || len(p.published) != 10 {
+	p.run.CallFromConsumer(sim.Time(2*time.Second), 0, 7, 8)
+	if e := p.runUntil(time.Minute); e.Answered != 5 || e.Failed != 5 || len(p.published) != 10 {
 		t.Errorf("%d requests are answered and %d failed, with %d publications; want 5, 5 and 10", e.Answered, e.Failed, len(p.published))
 	}
-	if want := []int64{int64(2*time.Second + 4*time.Millisecond), 7, 8}; !slices.Equal(p.read, want) {
-		t.Errorf("the reader hears %v; want %v", p.read, want)
+	if want := []int64{int64(2*time.Second + 4*time.Millisecond), 7, 8}; !slices.Equal(p.responses, want) {
+		t.Errorf("the reader hears %v; want %v", p.responses, want)
 	}
 }

@@ -9,33 +9,35 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A fault is one that every cluster meets.
-type fault struct {
-	name, words string
-	faults      []string      // as a scenario has them; they begin when the calm is over
-	lasts       time.Duration // from its beginning until all is level again
-	why         string        // the setup cannot have it
+// A standardFault is a fault that every cluster meets sooner or later.
+type standardFault struct {
+	name, description string
+	yamlEntries       []string      // entries for the scenario's faults list, starting at faultStart
+	duration          time.Duration // time from the start of the fault until full recovery
+	skipReason        string        // why the fault does not apply to the setup; empty if it does
 }
 
-// A setup is what faults are chosen by.
-type setup struct {
-	spec    *scenario.Spec
-	cluster *scenario.Cluster
-	topic   *scenario.Topic // whose first partition is hit
-	away    time.Duration   // long enough that others are elected
-	start   time.Duration   // until a broker that returns serves
+// A faultBuilder holds the parts of a scenario that determine the targets and durations of the
+// standard faults.
+type faultBuilder struct {
+	spec        *scenario.Spec
+	cluster     *scenario.Cluster
+	topic       *scenario.Topic // the topic whose first partition is targeted
+	downtime    time.Duration   // outage length; long enough for new leaders to be elected
+	startupTime time.Duration   // time until a restarted broker serves requests
 }
 
-// level is how long clients and brokers take to be as they were once everybody is back, beside what
-// readers have to make up for: TCP repeats what a cut has swallowed after up to 25 s (kafka.md J.5,
-// J.6), and an idle client looks for leaders every 5 s.
-const level = 30 * time.Second
+// recoveryTime is how long clients and brokers need to return to normal once all nodes are back,
+// excluding consumer catch-up. TCP retransmits data lost in a network partition after up to 25 s
+// (kafka.md J.5, J.6), and an idle client refreshes its leaders every 5 s.
+const recoveryTime = 30 * time.Second
 
-// setupOf looks at the cluster of the first producer: there the topic with the most copies is hit.
-func setupOf(spec *scenario.Spec) setup {
-	s := setup{spec: spec}
+// newFaultBuilder targets the cluster of the first producer, and in it the written topic with the
+// highest replication factor.
+func newFaultBuilder(spec *scenario.Spec) faultBuilder {
+	s := faultBuilder{spec: spec}
 	for i := range spec.Producers {
-		for _, t := range spec.Producers[i].Writes() {
+		for _, t := range spec.Producers[i].TopicIndexes() {
 			topic := &spec.Topics[t]
 			if s.topic == nil || topic.Cluster == s.topic.Cluster && topic.ReplicationFactor > s.topic.ReplicationFactor {
 				s.topic = topic
@@ -46,66 +48,70 @@ func setupOf(spec *scenario.Spec) setup {
 		return s
 	}
 	s.cluster = &spec.Clusters[s.topic.Cluster]
-	s.away = s.cluster.Config.SessionTimeout + 6*time.Second // the check for silent brokers, and a metadata refresh
+	s.downtime = s.cluster.Config.SessionTimeout + 6*time.Second // allows for the stale broker check and a metadata refresh
 	for i := range s.cluster.Brokers {
-		s.start = max(s.start, s.cluster.Brokers[i].Hardware.CleanLoad.P99)
+		s.startupTime = max(s.startupTime, s.cluster.Brokers[i].Hardware.CleanLoad.P99)
 	}
 	return s
 }
 
-// faults are the standard ones.
-func faults(spec *scenario.Spec) []fault {
-	s := setupOf(spec)
+// standardFaults returns the standard faults for a scenario.
+func standardFaults(spec *scenario.Spec) []standardFault {
+	s := newFaultBuilder(spec)
 	if s.topic == nil {
-		return []fault{{words: "all standard faults", why: "no producer writes anything"}}
+		return []standardFault{{description: "all standard faults", skipReason: "no producer writes anything"}}
 	}
 	leader := "leader of " + s.topic.Name + "-0"
-	lasts := s.away + s.start + level + s.catchUp(s.away)
-	return []fault{
-		{name: "broker-crash", words: "one broker crashes", lasts: lasts, faults: []string{s.fault("broker_crash", leader, s.away)}},
-		s.twoCrashes(leader, lasts),
-		s.rackLoss(lasts),
-		{name: "frozen-leader", words: "a leader pauses", lasts: lasts, faults: []string{s.fault("broker_pause", leader, s.away)}},
-		s.cut(leader, lasts),
+	duration := s.downtime + s.startupTime + recoveryTime + s.catchUpTime(s.downtime)
+	return []standardFault{
+		{name: "broker-crash", description: "one broker crashes", duration: duration, yamlEntries: []string{s.faultYAML("broker_crash", leader, s.downtime)}},
+		s.twoCrashes(leader, duration),
+		s.rackLoss(duration),
+		{name: "frozen-leader", description: "a leader pauses", duration: duration, yamlEntries: []string{s.faultYAML("broker_pause", leader, s.downtime)}},
+		s.isolatedLeader(leader, duration),
 		s.rollingRestart(),
 		s.consumerCrash(),
 	}
 }
 
-// fault is one as a scenario has it. In a cluster with a name it names it.
-func (s *setup) fault(kind, target string, away time.Duration) string {
-	return fmt.Sprintf("{at: %s, kind: %s, target: %s, duration: %s%s}", seconds(calm), kind, target, seconds(away), s.in())
+// faultYAML formats a fault as an entry of a scenario's faults list, with the cluster's name if it
+// has one.
+func (s *faultBuilder) faultYAML(kind, target string, downtime time.Duration) string {
+	return fmt.Sprintf("{at: %s, kind: %s, target: %s, duration: %s%s}", formatSeconds(faultStart), kind, target, formatSeconds(downtime), s.clusterField())
 }
 
-func (s *setup) in() string {
+func (s *faultBuilder) clusterField() string {
 	if s.cluster.Name == "" {
 		return ""
 	}
 	return ", cluster: " + s.cluster.Name
 }
 
-// twoCrashes hits two copies of a partition, if it has two.
-func (s *setup) twoCrashes(leader string, lasts time.Duration) fault {
-	f := fault{name: "two-brokers-crash", words: "two brokers crash at once", lasts: lasts}
+// twoCrashes returns a fault that crashes two brokers, which hold replicas of the same partition if
+// it has two.
+func (s *faultBuilder) twoCrashes(leader string, duration time.Duration) standardFault {
+	f := standardFault{name: "two-brokers-crash", description: "two brokers crash at once", duration: duration}
 	if n := len(s.cluster.Brokers); n < 3 {
-		f.why = fmt.Sprintf("the cluster has %s, and nothing would be left of it", result.Counted(n, "broker"))
+		f.skipReason = fmt.Sprintf("the cluster has %s, and nothing would be left of it", result.Plural(n, "broker"))
 		return f
 	}
-	// A day knows the next leader at once, who is no follower any more; so the follower dies first.
+	// The flow model elects a new leader immediately, and that broker is then no longer a follower.
+	// The follower therefore crashes first.
 	first, second := "follower of "+s.topic.Name+"-0", leader
 	if s.topic.ReplicationFactor == 1 {
 		first, second = leader, "random"
 	}
-	f.faults = []string{s.fault("broker_crash", first, s.away), s.fault("broker_crash", second, s.away)}
+	f.yamlEntries = []string{s.faultYAML("broker_crash", first, s.downtime), s.faultYAML("broker_crash", second, s.downtime)}
 	return f
 }
 
-// rackLoss takes the rack with the most controllers, and of those the one with the most brokers.
-func (s *setup) rackLoss(lasts time.Duration) fault {
-	f := fault{name: "rack-loss", words: "a rack is lost", lasts: lasts}
+// rackLoss returns a fault that takes down the rack with the most controllers. Ties go to the rack
+// with the most brokers.
+func (s *faultBuilder) rackLoss(duration time.Duration) standardFault {
+	f := standardFault{name: "rack-loss", description: "a rack is lost", duration: duration}
 	racks := slices.DeleteFunc(s.cluster.Racks(), func(rack string) bool { return rack == "" })
 	if len(racks) < 2 {
-		f.why = "the brokers stand in no racks, or all in one; cluster.racks says in which"
+		f.skipReason = "the brokers stand in no racks, or all in one; cluster.racks says in which"
 		return f
 	}
 	brokers := func(rack string) (n int) {
@@ -117,23 +123,24 @@ func (s *setup) rackLoss(lasts time.Duration) fault {
 		return n
 	}
 	worst := slices.MaxFunc(racks, func(a, b string) int {
-		if d := s.cluster.VotersIn(a) - s.cluster.VotersIn(b); d != 0 {
+		if d := s.cluster.VoterCountInRack(a) - s.cluster.VoterCountInRack(b); d != 0 {
 			return d
 		}
 		return brokers(a) - brokers(b)
 	})
-	f.faults = []string{s.fault("rack_loss", "rack "+worst, s.away)}
+	f.yamlEntries = []string{s.faultYAML("rack_loss", "rack "+worst, s.downtime)}
 	return f
 }
 
-// cut parts a leader from all other servers, and not from its clients.
-func (s *setup) cut(leader string, lasts time.Duration) fault {
-	f := fault{name: "leader-cut-off", words: "a leader is cut off from the other servers, and not from its clients", lasts: lasts}
+// isolatedLeader returns a network partition that separates a leader from all other servers, but
+// not from its clients.
+func (s *faultBuilder) isolatedLeader(leader string, duration time.Duration) standardFault {
+	f := standardFault{name: "leader-cut-off", description: "a leader is cut off from the other servers, and not from its clients", duration: duration}
 	if len(s.cluster.Brokers) < 2 {
-		f.why = "the cluster has 1 broker"
+		f.skipReason = "the cluster has 1 broker"
 		return f
 	}
-	var others []string // the leader among them: nobody is cut off from himself
+	var others []string // may include the leader, which is never partitioned from itself
 	for _, rack := range s.cluster.AllRacks() {
 		others = append(others, "rack "+rack)
 	}
@@ -147,73 +154,74 @@ func (s *setup) cut(leader string, lasts time.Duration) fault {
 			others = append(others, fmt.Sprintf("controller %d", 101+i))
 		}
 	}
-	f.faults = []string{fmt.Sprintf("{at: %s, kind: partition, between: [[%s], %s], duration: %s%s}", seconds(calm), leader, list(others), seconds(s.away), s.in())}
+	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: partition, between: [[%s], %s], duration: %s%s}", formatSeconds(faultStart), leader, yamlList(others), formatSeconds(s.downtime), s.clusterField())}
 	return f
 }
 
-// rollingRestart restarts all brokers, or those of a rack where all would take too long. Each stops
-// within some seconds, and is refused until the session of its old process is over (kafka.md A.10).
-// The next one waits until it is likely to be in sync, as whoever restarts brokers does.
-func (s *setup) rollingRestart() fault {
+// rollingRestart returns a fault that restarts all brokers, or those of one rack if restarting all
+// would take too long. Each broker stops within a few seconds, and its registration is rejected
+// until the session of its old process expires (kafka.md A.10). As an operator would, the next
+// restart waits until the broker is likely to be in sync.
+func (s *faultBuilder) rollingRestart() standardFault {
 	const stop, pause = 3 * time.Second, 15 * time.Second
-	each := stop + max(s.cluster.Config.SessionTimeout, s.start) + pause
-	room := longest - calm - level
-	f := fault{name: "rolling-restart", words: "all brokers restart, one after the other"}
+	perBroker := stop + max(s.cluster.Config.SessionTimeout, s.startupTime) + pause
+	available := maxCaseDuration - faultStart - recoveryTime
+	f := standardFault{name: "rolling-restart", description: "all brokers restart, one after the other"}
 	brokers, target := len(s.cluster.Brokers), "each"
-	if time.Duration(brokers)*each > room {
+	if time.Duration(brokers)*perBroker > available {
 		if racks := s.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
-			f.words, target = "the brokers of a rack restart, one after the other", "rack "+racks[0]
+			f.description, target = "the brokers of a rack restart, one after the other", "rack "+racks[0]
 			brokers = len(slices.DeleteFunc(slices.Clone(s.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
 		}
 	}
-	f.lasts = time.Duration(brokers)*each + level
-	if f.lasts > longest-calm {
-		f.why = fmt.Sprintf("%d brokers take about %s, and a case lasts %s at most",
-			brokers, result.Quantity(f.lasts.Seconds(), "s"), result.Quantity(longest.Seconds(), "s"))
+	f.duration = time.Duration(brokers)*perBroker + recoveryTime
+	if f.duration > maxCaseDuration-faultStart {
+		f.skipReason = fmt.Sprintf("%d brokers take about %s, and a case lasts %s at most",
+			brokers, result.FormatQuantity(f.duration.Seconds(), "s"), result.FormatQuantity(maxCaseDuration.Seconds(), "s"))
 		return f
 	}
-	f.faults = []string{fmt.Sprintf("{at: %s, kind: rolling_restart, target: %s, pause: %s%s}", seconds(calm), target, seconds(pause), s.in())}
+	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: rolling_restart, target: %s, pause: %s%s}", formatSeconds(faultStart), target, formatSeconds(pause), s.clusterField())}
 	return f
 }
 
-// consumerCrash kills a member, which is started again after a while: its group hears of it when its
-// session is over.
-func (s *setup) consumerCrash() fault {
-	f := fault{name: "consumer-crash", words: "a consumer crashes"}
+// consumerCrash returns a fault that kills a consumer and restarts it after a while. The group
+// detects the crash when the consumer's session times out.
+func (s *faultBuilder) consumerCrash() standardFault {
+	f := standardFault{name: "consumer-crash", description: "a consumer crashes"}
 	at := slices.IndexFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Members > 0 })
 	if at < 0 {
-		f.why = "there is no consumer group, or none that begins with a member"
+		f.skipReason = "there is no consumer group, or none that begins with a member"
 		return f
 	}
 	g := &s.spec.Groups[at]
-	f.lasts = g.Config.SessionTimeout + level + s.catchUp(g.Config.SessionTimeout)
-	f.faults = []string{fmt.Sprintf("{at: %s, kind: consumer_crash, target: member 1 of %s, duration: %s}", seconds(calm), g.Name, seconds(level))}
+	f.duration = g.Config.SessionTimeout + recoveryTime + s.catchUpTime(g.Config.SessionTimeout)
+	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: consumer_crash, target: member 1 of %s, duration: %s}", formatSeconds(faultStart), g.Name, formatSeconds(recoveryTime))}
 	return f
 }
 
-// catchUp is how long the slowest group takes to make up for a time without reading: at a load of ρ
-// it does the work of a time t in t·ρ/(1−ρ) beside what comes.
-func (s *setup) catchUp(behind time.Duration) time.Duration {
+// catchUpTime returns how long the slowest group needs to catch up after an outage. At utilization
+// ρ, the backlog of an outage t takes t·ρ/(1−ρ) to clear while new records keep arriving.
+func (s *faultBuilder) catchUpTime(outage time.Duration) time.Duration {
 	slowest := time.Duration(0)
 	for i := range s.spec.Groups {
 		g := &s.spec.Groups[i]
-		load := s.read(g) * g.Processing.Takes().Seconds() / float64(max(1, g.Members)*g.Processing.Threads)
-		if load >= 0.9 { // it takes longer than a case lasts, if it ever ends
-			return longest
+		load := s.peakRecordRate(g) * g.Processing.TotalTime().Seconds() / float64(max(1, g.Members)*g.Processing.Threads)
+		if load >= 0.9 { // catching up takes longer than a case lasts, or never ends
+			return maxCaseDuration
 		}
-		slowest = max(slowest, time.Duration(float64(behind)*load/(1-load)))
+		slowest = max(slowest, time.Duration(float64(outage)*load/(1-load)))
 	}
 	return slowest
 }
 
-// read is how many records a second a group gets at the peak.
-func (s *setup) read(g *scenario.Group) float64 {
+// peakRecordRate returns the records per second that a group receives at the peak.
+func (s *faultBuilder) peakRecordRate(g *scenario.Group) float64 {
 	rate := 0.0
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		for _, t := range p.Writes() {
+		for _, t := range p.TopicIndexes() {
 			if slices.Contains(g.Topics, t) {
-				rate += peak(&p.Rate) / float64(len(p.Writes()))
+				rate += peakRate(&p.Rate) / float64(len(p.TopicIndexes()))
 			}
 		}
 	}

@@ -8,44 +8,46 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// objectives are those of a scenario that any fault is to leave alone: on records that are lost,
-// there twice or out of order, as a list has them. One that wants to see a loss speaks of the scenario's own faults.
-func objectives(spec *scenario.Spec) []string {
+// faultIndependentObjectives returns the scenario's objectives on lost, duplicated or reordered
+// records, quoted for a YAML list. They should hold under any fault. Objectives that expect a loss
+// are left out, because they refer to the scenario's own faults.
+func faultIndependentObjectives(spec *scenario.Spec) []string {
 	var kept []string
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
 		name, _ := result.SplitName(o.Metric)
 		m, known := scenario.MetricByName(name)
-		if known && aboutRecords(name) && wantsBetter(o, m.Better) {
+		if known && isRecordIntegrityMetric(name) && limitsWorseSide(o, m.Direction) {
 			kept = append(kept, strconv.Quote(o.Expression))
 		}
 	}
 	return kept
 }
 
-func aboutRecords(metric string) bool {
-	for _, of := range []string{"records.lost.", "records.truncated", "records.duplicated.", "records.out_of_order", "durability.", "loss."} {
-		if strings.HasPrefix(metric, of) {
+func isRecordIntegrityMetric(metric string) bool {
+	for _, prefix := range []string{"records.lost.", "records.truncated", "records.duplicated.", "records.out_of_order", "durability.", "loss."} {
+		if strings.HasPrefix(metric, prefix) {
 			return true
 		}
 	}
 	return false
 }
 
-// wantsBetter reports whether an objective bounds a metric on its worse side.
-func wantsBetter(o *scenario.Objective, better scenario.Direction) bool {
+// limitsWorseSide reports whether an objective limits how bad a metric may get.
+func limitsWorseSide(o *scenario.Objective, better scenario.Direction) bool {
 	if o.Aggregate != scenario.AggregateProbability {
-		return bounds(o.Op, better)
+		return keepsOnBetterSide(o.Op, better)
 	}
-	likely := scenario.LessIsBetter // what it gives a probability of is bad
-	if bounds(o.InnerOp, better) {
+	likely := scenario.LessIsBetter // assume that the objective gives the probability of a bad event
+	if keepsOnBetterSide(o.InnerOp, better) {
 		likely = scenario.MoreIsBetter
 	}
-	return bounds(o.Op, likely)
+	return keepsOnBetterSide(o.Op, likely)
 }
 
-// bounds reports whether a comparison keeps a value on its better side.
-func bounds(op scenario.Op, better scenario.Direction) bool {
+// keepsOnBetterSide reports whether a comparison requires a value to stay on the better side of its
+// limit.
+func keepsOnBetterSide(op scenario.Op, better scenario.Direction) bool {
 	switch op {
 	case scenario.OpLess, scenario.OpLessEqual:
 		return better == scenario.LessIsBetter

@@ -1,5 +1,5 @@
-// Package standard puts a setup through the faults that every cluster meets sooner or later: one
-// scenario for each, made of the user's own by other values for some of its keys.
+// Package standard tests a setup against the faults that every cluster meets sooner or later. It
+// derives one scenario per fault from the user's scenario by overriding some of its keys.
 package standard
 
 import (
@@ -17,43 +17,44 @@ import (
 
 // A Case is a scenario with one standard fault.
 type Case struct {
-	Name  string // a stable name: broker-crash
-	Words string // what happens in it: one broker crashes
-	Spec  *scenario.Spec
-	// Set is what makes it of the scenario, for --set.
-	Set []scenario.Override
+	Name        string // a stable identifier, such as "broker-crash"
+	Description string // what happens, such as "one broker crashes"
+	Spec        *scenario.Spec
+	// Overrides holds the --set values that derive this case from the user's scenario.
+	Overrides []scenario.Override
 }
 
-// Times of a case.
+// The timing of a case.
 const (
-	calm    = 15 * time.Second // under load before anything breaks, so that clients and groups are at rest
-	longest = 5 * time.Minute
+	faultStart      = 15 * time.Second // time under load before the fault, for clients and groups to settle
+	maxCaseDuration = 5 * time.Minute
 )
 
-// Of makes the cases of a scenario, and says of each fault that it cannot have why. read reads the
-// files that the scenario names, as in parse.Scenario; nil: it names none.
+// CasesFor returns the standard cases of a scenario, and the reason for each fault that does not
+// apply to it. read reads the files that the scenario refers to, as in parse.Scenario, and may be
+// nil if there are none.
 //
-// Each case has one fault instead of the scenario's, and lasts until all is level again. A load that
-// varies is at its peak throughout. Of the objectives those on loss, duplicates and order are left:
-// others speak of the scenario's own faults.
-func Of(spec *scenario.Spec, read parse.ReadFile) (cases []Case, skipped []string) {
-	if _, err := models.ChoosePlane(spec, "auto"); err != nil {
+// Each case replaces the scenario's faults with one standard fault, and lasts until the system has
+// recovered. A varying load is held at its peak. Only the objectives on loss, duplicates and
+// ordering are kept, because the others refer to the scenario's own faults.
+func CasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []Case, skipped []string) {
+	if _, err := models.ChooseModel(spec, "auto"); err != nil {
 		return nil, []string{"all standard faults: " + err.Error()}
 	}
-	common := append(steadyLoad(spec), scenario.Override{Path: "warmup", Value: "5 s"}, scenario.Override{Path: "objectives", Value: list(objectives(spec))})
-	for _, f := range faults(spec) {
-		if f.why != "" {
-			skipped = append(skipped, f.words+": "+f.why)
+	common := append(constantPeakOverrides(spec), scenario.Override{Path: "warmup", Value: "5 s"}, scenario.Override{Path: "objectives", Value: yamlList(faultIndependentObjectives(spec))})
+	for _, f := range standardFaults(spec) {
+		if f.skipReason != "" {
+			skipped = append(skipped, f.description+": "+f.skipReason)
 			continue
 		}
-		c := Case{Name: f.name, Words: f.words, Set: append(slices.Clip(common),
-			scenario.Override{Path: "description", Value: f.words},
-			scenario.Override{Path: "duration", Value: seconds(min(longest, calm+f.lasts))},
-			scenario.Override{Path: "faults", Value: list(f.faults)},
+		c := Case{Name: f.name, Description: f.description, Overrides: append(slices.Clip(common),
+			scenario.Override{Path: "description", Value: f.description},
+			scenario.Override{Path: "duration", Value: formatSeconds(min(maxCaseDuration, faultStart+f.duration))},
+			scenario.Override{Path: "faults", Value: yamlList(f.yamlEntries)},
 		)}
 		var err error
-		if c.Spec, err = reparse(spec, c.Set, read); err != nil {
-			skipped = append(skipped, f.words+": "+err.Error())
+		if c.Spec, err = parseWithOverrides(spec, c.Overrides, read); err != nil {
+			skipped = append(skipped, f.description+": "+err.Error())
 			continue
 		}
 		cases = append(cases, c)
@@ -61,30 +62,32 @@ func Of(spec *scenario.Spec, read parse.ReadFile) (cases []Case, skipped []strin
 	return cases, skipped
 }
 
-// reparse is the scenario with other values for some keys, if something runs it.
-func reparse(spec *scenario.Spec, set []scenario.Override, read parse.ReadFile) (*scenario.Spec, error) {
+// parseWithOverrides parses the scenario again with additional overrides. It returns an error if no
+// model can run the result.
+func parseWithOverrides(spec *scenario.Spec, set []scenario.Override, read parse.ReadFile) (*scenario.Spec, error) {
 	all := append(slices.Clip(spec.Overrides), set...)
 	other, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{Overrides: all, ReadFile: read})
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}
-	if _, err := models.ChoosePlane(other, "auto"); err != nil { // what all cases have in common runs
+	if _, err := models.ChooseModel(other, "auto"); err != nil { // the base scenario runs, so the fault must be the cause
 		return nil, errors.New("the scenario runs as a day, which does not know this fault")
 	}
 	return other, nil
 }
 
-// steadyLoad lets producers and callers whose rate varies go on at their peak.
-func steadyLoad(spec *scenario.Spec) []scenario.Override {
+// constantPeakOverrides returns overrides that hold every varying producer and request rate at its
+// peak.
+func constantPeakOverrides(spec *scenario.Spec) []scenario.Override {
 	var set []scenario.Override
-	steady := func(path string, rate *scenario.Curve) {
+	steady := func(path string, rate *scenario.RateCurve) {
 		if rate.Shape != scenario.ConstantRate || len(rate.Bursts) > 0 {
-			set = append(set, scenario.Override{Path: path + ".rate", Value: strconv.FormatFloat(peak(rate), 'f', -1, 64) + "/s"})
+			set = append(set, scenario.Override{Path: path + ".rate", Value: strconv.FormatFloat(peakRate(rate), 'f', -1, 64) + "/s"})
 		}
 	}
 	for i := range spec.Producers {
 		publishes := func(s scenario.Service) bool { return s.Publishes != nil && *s.Publishes == i }
-		if p := &spec.Producers[i]; !slices.ContainsFunc(spec.Services, publishes) { // else it has the rate of its callers
+		if p := &spec.Producers[i]; !slices.ContainsFunc(spec.Services, publishes) { // a service's producer gets its rate from the service's callers
 			steady("producers."+p.Name, &p.Rate)
 		}
 	}
@@ -94,8 +97,8 @@ func steadyLoad(spec *scenario.Spec) []scenario.Override {
 	return set
 }
 
-// peak is the highest rate of a curve, without its bursts.
-func peak(c *scenario.Curve) float64 {
+// peakRate returns the highest rate of a curve, ignoring bursts.
+func peakRate(c *scenario.RateCurve) float64 {
 	highest := c.Peak
 	for _, point := range c.Points {
 		highest = max(highest, point.Rate)
@@ -103,10 +106,10 @@ func peak(c *scenario.Curve) float64 {
 	return float64(highest)
 }
 
-// list is a list as a scenario has it on one line.
-func list(items []string) string { return "[" + strings.Join(items, ", ") + "]" }
+// yamlList formats items as a single-line YAML list.
+func yamlList(items []string) string { return "[" + strings.Join(items, ", ") + "]" }
 
-// seconds writes a time as a scenario has it.
-func seconds(d time.Duration) string {
+// formatSeconds formats a duration in whole seconds, in scenario syntax.
+func formatSeconds(d time.Duration) string {
 	return fmt.Sprintf("%d s", int64(d.Round(time.Second).Seconds()))
 }

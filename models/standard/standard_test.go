@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func parseText(t *testing.T, source string, set ...string) *scenario.Spec {
+func parseScenario(t *testing.T, source string, set ...string) *scenario.Spec {
 	t.Helper()
 	var overrides []scenario.Override
 	for _, text := range set {
@@ -31,7 +31,7 @@ func parseText(t *testing.T, source string, set ...string) *scenario.Spec {
 	return spec
 }
 
-const orders = `scenario: orders
+const ordersScenario = `scenario: orders
 duration: 2 h
 replications: 1
 cluster: {brokers: 4, racks: [a, b, c], controllers: 3}
@@ -54,13 +54,13 @@ objectives:
   - elections.unclean == 0
 `
 
-// TestEachCaseRuns: each breaks what it says, in the whole time that it has, and all is well again
-// before the load ends.
-func TestEachCaseRuns(t *testing.T) {
-	effort.Slow(t)
+// TestEachCaseRunsAndRecovers checks that each standard case runs without warnings or data loss,
+// and recovers before the load ends.
+func TestEachCaseRunsAndRecovers(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	spec := parseText(t, orders)
-	cases, skipped := Of(spec, nil)
+	spec := parseScenario(t, ordersScenario)
+	cases, skipped := CasesFor(spec, nil)
 	var names []string
 	for _, c := range cases {
 		names = append(names, c.Name)
@@ -94,8 +94,9 @@ func TestEachCaseRuns(t *testing.T) {
 			if lost, _ := set.Metric("records.lost.acked"); lost.Mean > 0 || delivered.Mean < offered.Mean {
 				t.Errorf("of %.0f records %.0f were delivered, and %.0f lost that were acknowledged", offered.Mean, delivered.Mean, lost.Mean)
 			}
-			// When the load ends it reads as it did before: it has to do what comes in half a second.
-			lag, found := set.SeriesNamed("lag.records{group=billing}")
+			// When the load ends the group has caught up: its lag is at most half a second of
+			// traffic.
+			lag, found := set.SeriesByName("lag.records{group=billing}")
 			if end := int((c.Spec.Duration - time.Second - set.Grid.Start) / set.Grid.Step); !found || lag.Mean[end] > 50 {
 				t.Errorf("a lag at the end: %+v", lag)
 			}
@@ -103,9 +104,9 @@ func TestEachCaseRuns(t *testing.T) {
 	}
 }
 
-func TestObjectivesOfAnyFault(t *testing.T) {
+func TestCasesKeepOnlyRecordIntegrityObjectives(t *testing.T) {
 	t.Parallel()
-	cases, _ := Of(parseText(t, orders), nil)
+	cases, _ := CasesFor(parseScenario(t, ordersScenario), nil)
 	var left []string
 	for _, o := range cases[0].Spec.Objectives {
 		left = append(left, o.Expression)
@@ -118,24 +119,24 @@ func TestObjectivesOfAnyFault(t *testing.T) {
 	}
 }
 
-func TestFaultsThatASetupCannotHave(t *testing.T) {
+func TestInapplicableFaultsAreSkipped(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name   string
 		source string
 		set    []string
-		want   []string // in what is skipped, in order
+		want   []string // substrings of the skip reasons, in order
 	}{
 		{"one broker", "scenario: one\nduration: 1 min\ncluster: {brokers: 1}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n" +
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, client: java}]\n", nil, []string{
 			"two brokers crash at once: the cluster has 1 broker", "a rack is lost: the brokers stand in no racks", "a leader is cut off", "a consumer crashes: there is no consumer group",
 		}},
-		{"too many brokers to restart", orders, []string{"cluster.brokers=60", "cluster.racks=[a]"}, []string{"a rack is lost", "all brokers restart, one after the other: 60 brokers take about"}},
+		{"too many brokers to restart", ordersScenario, []string{"cluster.brokers=60", "cluster.racks=[a]"}, []string{"a rack is lost", "all brokers restart, one after the other: 60 brokers take about"}},
 		{"nobody writes", "scenario: idle\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n", nil, []string{"no producer writes"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			_, skipped := Of(parseText(t, c.source, c.set...), nil)
+			_, skipped := CasesFor(parseScenario(t, c.source, c.set...), nil)
 			if len(skipped) != len(c.want) {
 				t.Fatalf("skipped %q, want %q", skipped, c.want)
 			}
@@ -148,10 +149,10 @@ func TestFaultsThatASetupCannotHave(t *testing.T) {
 	}
 }
 
-// TestEveryShippedScenarioHasCases: what a case sets is valid in every one of them, and what is
-// skipped says what the setup lacks.
+// TestEveryShippedScenarioHasCases checks that the standard overrides are valid for every shipped
+// scenario, and that each skipped fault names what the setup lacks.
 func TestEveryShippedScenarioHasCases(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	reasons := []string{"stand in no racks", "there is no consumer group", "runs as a day", "a case lasts", "has 1 broker"}
 	for _, e := range scenarios.Embedded() {
@@ -160,12 +161,12 @@ func TestEveryShippedScenarioHasCases(t *testing.T) {
 			t.Fatal(e.Name, problems)
 		}
 		if len(spec.Producers) == 0 {
-			continue // services that write nothing to Kafka
+			continue // the scenario has only services that write nothing to Kafka
 		}
-		cases, skipped := Of(spec, nil)
+		cases, skipped := CasesFor(spec, nil)
 		least := 5
 		if len(spec.Clusters[0].Brokers) == 1 {
-			least = 4 // two cases take a second broker, and one a second rack
+			least = 4 // two cases need a second broker, and one needs a second rack
 		}
 		if len(cases) < least || len(cases)+len(skipped) != 7 {
 			t.Errorf("%s has %d cases, and skips %q", e.Name, len(cases), skipped)

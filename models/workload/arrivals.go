@@ -8,33 +8,34 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Arrivals is when the records of one of n equal instances come, one after the
-// other. It is a value: a copy is a fork. Each instance has the n-th part of
-// the curve.
+// Arrivals generates the record arrival times of one of n identical producer instances, each of
+// which gets 1/n of the curve's rate. It is a value type, so copying it makes an independent
+// snapshot.
 //
-// Poisson arrivals are exact for any curve: the integrals at successive arrivals
-// differ by exponential draws (Çinlar, Introduction to Stochastic Processes,
-// 1975, ch. 4: time change of a Poisson process). Even ones come where the integral
-// passes equally spaced values, interleaved with those of the other instances. Those of an instance that waits for its
-// answers are when its next record is there to be sent: a Poisson process too.
+// Poisson arrivals are exact for any curve, because the curve's integrals at successive arrivals
+// differ by exponential draws (Çinlar, Introduction to Stochastic Processes, 1975, ch. 4: time
+// change of a Poisson process). Even arrivals occur where the integral passes equally spaced
+// values, interleaved with those of the other instances. For an instance that waits for
+// acknowledgements, an arrival is the time at which its next record is ready to send, which is also
+// a Poisson process.
 type Arrivals struct {
-	curve     *Curve
-	kind      scenario.Arrivals
-	instances float64
-	phase     float64  // even: of the first record, in records of the instance
-	count     float64  // even: records so far
-	at        position // the last arrival
-	last      sim.Time
-	stream    rng.Stream
+	curve        *Curve
+	kind         scenario.Arrivals
+	instances    float64
+	phase        float64       // for even arrivals, the offset of the first record, in records
+	recordCount  float64       // for even arrivals, the number of records generated so far
+	lastPosition curvePosition // position of the last arrival on the curve
+	lastTime     sim.Time
+	stream       rng.Stream
 }
 
-// NewArrivals returns the arrivals of one of the instances of a producer,
-// 0 ≤ instance < instances. The stream is used by Poisson arrivals only.
+// NewArrivals returns the arrivals of one instance of a producer, with 0 ≤ instance < instances.
+// Only Poisson arrivals use the random stream.
 func NewArrivals(c *Curve, kind scenario.Arrivals, instance, instances int, stream rng.Stream) Arrivals {
 	if instance < 0 || instance >= instances {
 		panic(fmt.Sprintf("workload: instance %d of %d", instance, instances))
 	}
-	if kind < scenario.Poisson || kind > scenario.Published {
+	if kind < scenario.Poisson || kind > scenario.PerServiceCall {
 		panic(fmt.Sprintf("workload: unknown arrivals %d", kind))
 	}
 	return Arrivals{
@@ -43,21 +44,21 @@ func NewArrivals(c *Curve, kind scenario.Arrivals, instance, instances int, stre
 	}
 }
 
-// Next is the instant of the next record, never before the one before, or
-// sim.Never when the curve has ended.
+// Next returns the arrival time of the next record, or sim.Never once the curve has ended.
+// Successive times never decrease.
 func (a *Arrivals) Next() sim.Time {
-	if a.kind == scenario.Published { // whoever publishes them makes them
+	if a.kind == scenario.PerServiceCall { // a publishing service generates these records itself
 		return sim.Never
 	}
 	var n float64
-	if a.kind == scenario.Even {
-		n = (a.count + a.phase) * a.instances
-		a.count++
+	if a.kind == scenario.EvenlySpaced {
+		n = (a.recordCount + a.phase) * a.instances
+		a.recordCount++
 	} else {
-		n = a.at.integral + float64(a.stream.Exp()*a.instances)
+		n = a.lastPosition.integral + float64(a.stream.Exp()*a.instances)
 	}
-	t, at := a.curve.inverseFrom(a.at, n)
-	a.at = at
-	a.last = max(a.last, t)
-	return a.last
+	t, at := a.curve.inverseFrom(a.lastPosition, n)
+	a.lastPosition = at
+	a.lastTime = max(a.lastTime, t)
+	return a.lastTime
 }

@@ -15,82 +15,83 @@ import (
 
 const day = 24 * time.Hour
 
-func constant(rate unit.Rate) scenario.Curve {
-	return scenario.Curve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
+func constantCurve(rate unit.Rate) scenario.RateCurve {
+	return scenario.RateCurve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
 }
 
-func diurnal(peak, trough unit.Rate) scenario.Curve {
-	return scenario.Curve{Shape: scenario.DiurnalRate, Peak: peak, Trough: trough, Period: day, Weekend: 1}
+func diurnalCurve(peak, trough unit.Rate) scenario.RateCurve {
+	return scenario.RateCurve{Shape: scenario.DiurnalRate, Peak: peak, Trough: trough, Period: day, Weekend: 1}
 }
 
-func at(d time.Duration) sim.Time { return sim.Time(d) }
+func simTime(d time.Duration) sim.Time { return sim.Time(d) }
 
-func near(t *testing.T, what string, got, want, tolerance float64) {
+func checkNear(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
 	if math.Abs(got-want) > tolerance*max(1, math.Abs(want)) {
 		t.Errorf("%s = %v, want %v", what, got, want)
 	}
 }
 
-func TestDayIsLowAtItsStartAndHighAtNoon(t *testing.T) {
+func TestDiurnalRateIsLowestAtMidnightAndHighestAtNoon(t *testing.T) {
 	t.Parallel()
-	c := diurnal(1000, 200)
+	c := diurnalCurve(1000, 200)
 	u := NewCurve(c, 14*day)
-	near(t, "rate at midnight", float64(u.Rate(0)), 200, 1e-9)
-	near(t, "rate at 6 h", float64(u.Rate(at(6*time.Hour))), 600, 1e-9)
-	near(t, "rate at noon", float64(u.Rate(at(12*time.Hour))), 1000, 1e-9)
-	near(t, "records of a day", u.Integral(at(day)), 600*86400, 1e-12)
+	checkNear(t, "rate at midnight", float64(u.Rate(0)), 200, 1e-9)
+	checkNear(t, "rate at 6 h", float64(u.Rate(simTime(6*time.Hour))), 600, 1e-9)
+	checkNear(t, "rate at noon", float64(u.Rate(simTime(12*time.Hour))), 1000, 1e-9)
+	checkNear(t, "records of a day", u.Integral(simTime(day)), 600*86400, 1e-12)
 
 	c.Phase = 3 * time.Hour
 	u = NewCurve(c, 14*day)
-	near(t, "rate at 15 h with a phase of 3 h", float64(u.Rate(at(15*time.Hour))), 1000, 1e-9)
+	checkNear(t, "rate at 15 h with a phase of 3 h", float64(u.Rate(simTime(15*time.Hour))), 1000, 1e-9)
 
 	c.Phase, c.Weekend = 0, 0.5
 	u = NewCurve(c, 14*day)
 	for d, want := range []float64{1000, 1000, 1000, 1000, 1000, 500, 500, 1000} {
-		near(t, fmt.Sprintf("noon of day %d", d+1), float64(u.Rate(at(time.Duration(d)*day+12*time.Hour))), want, 1e-9)
+		checkNear(t, fmt.Sprintf("noon of day %d", d+1), float64(u.Rate(simTime(time.Duration(d)*day+12*time.Hour))), want, 1e-9)
 	}
-	near(t, "records of a week", u.Integral(at(7*day)), 6*600*86400, 1e-12)
+	checkNear(t, "records of a week", u.Integral(simTime(7*day)), 6*600*86400, 1e-12)
 }
 
-func TestStepsTracesAndBursts(t *testing.T) {
+func TestRatesAndIntegralsOfStepsTracesAndBursts(t *testing.T) {
 	t.Parallel()
 	points := []scenario.RatePoint{{At: 10 * time.Second, Rate: 100}, {At: 20 * time.Second, Rate: 300}}
-	steps := NewCurve(scenario.Curve{Shape: scenario.StepRate, Points: points, Weekend: 1}, time.Minute)
-	near(t, "before the first step", float64(steps.Rate(at(9*time.Second))), 0, 0)
-	near(t, "on a step", float64(steps.Rate(at(10*time.Second))), 100, 0)
-	near(t, "records of steps", steps.Integral(at(30*time.Second)), 1000+3000, 1e-12)
+	steps := NewCurve(scenario.RateCurve{Shape: scenario.StepRate, Points: points, Weekend: 1}, time.Minute)
+	checkNear(t, "before the first step", float64(steps.Rate(simTime(9*time.Second))), 0, 0)
+	checkNear(t, "on a step", float64(steps.Rate(simTime(10*time.Second))), 100, 0)
+	checkNear(t, "records of steps", steps.Integral(simTime(30*time.Second)), 1000+3000, 1e-12)
 
-	trace := NewCurve(scenario.Curve{Shape: scenario.TraceRate, Points: points, Weekend: 1}, time.Minute)
-	near(t, "before the first point", float64(trace.Rate(0)), 100, 0)
-	near(t, "between points", float64(trace.Rate(at(15*time.Second))), 200, 1e-12)
-	near(t, "records of a trace", trace.Integral(at(30*time.Second)), 1000+2000+3000, 1e-12)
+	trace := NewCurve(scenario.RateCurve{Shape: scenario.TraceRate, Points: points, Weekend: 1}, time.Minute)
+	checkNear(t, "before the first point", float64(trace.Rate(0)), 100, 0)
+	checkNear(t, "between points", float64(trace.Rate(simTime(15*time.Second))), 200, 1e-12)
+	checkNear(t, "records of a trace", trace.Integral(simTime(30*time.Second)), 1000+2000+3000, 1e-12)
 
-	c := constant(100)
+	c := constantCurve(100)
 	c.Bursts = []scenario.Burst{{At: 10 * time.Second, Factor: 3, Rise: 2 * time.Second, Hold: 5 * time.Second, Decay: 4 * time.Second}}
 	burst := NewCurve(c, time.Minute)
-	near(t, "halfway up", float64(burst.Rate(at(11*time.Second))), 200, 1e-12)
-	near(t, "at the top", float64(burst.Rate(at(13*time.Second))), 300, 1e-12)
-	near(t, "halfway down", float64(burst.Rate(at(19*time.Second))), 200, 1e-12)
-	near(t, "extra records", burst.Integral(at(time.Minute))-6000, 100*2*(1+5+2), 1e-9)
-	near(t, "after the end", float64(burst.Rate(at(time.Minute))), 0, 0)
-	if highest := burst.MaxRate(0, at(11*time.Second)); math.Abs(float64(highest)-200) > 1e-9 {
+	checkNear(t, "halfway up", float64(burst.Rate(simTime(11*time.Second))), 200, 1e-12)
+	checkNear(t, "at the top", float64(burst.Rate(simTime(13*time.Second))), 300, 1e-12)
+	checkNear(t, "halfway down", float64(burst.Rate(simTime(19*time.Second))), 200, 1e-12)
+	checkNear(t, "extra records", burst.Integral(simTime(time.Minute))-6000, 100*2*(1+5+2), 1e-9)
+	checkNear(t, "after the end", float64(burst.Rate(simTime(time.Minute))), 0, 0)
+	if highest := burst.MaxRate(0, simTime(11*time.Second)); math.Abs(float64(highest)-200) > 1e-9 {
 		t.Errorf("highest rate of the first 11 s = %v, want 200", highest)
 	}
 }
 
-// While a burst ends, the rate that it multiplies may still rise: the highest is in between.
-func TestTheHighestRateIsOneThatIsThere(t *testing.T) {
+// While a burst decays, the base rate that it multiplies may still rise, so the maximum lies inside
+// the segment.
+func TestMaxRateIsTightWhenFactorsOppose(t *testing.T) {
 	t.Parallel()
 	// (100 + 10x)(3 − x/10) is 300 at x = 0 and 20, and 400 at 10.
-	rising := scenario.Curve{Shape: scenario.TraceRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 100}, {At: 20 * time.Second, Rate: 300}}}
+	rising := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 100}, {At: 20 * time.Second, Rate: 300}}}
 	rising.Bursts = []scenario.Burst{{Factor: 3, Decay: 20 * time.Second}}
 	u := NewCurve(rising, time.Minute)
-	near(t, "highest", float64(u.MaxRate(0, u.End())), 400, 1e-6)
-	near(t, "highest before that", float64(u.MaxRate(0, at(5*time.Second))), 150*2.5, 1e-6)
-	near(t, "highest after that", float64(u.MaxRate(at(15*time.Second), at(20*time.Second))), 250*1.5, 1e-6)
+	checkNear(t, "highest", float64(u.MaxRate(0, u.End())), 400, 1e-6)
+	checkNear(t, "highest before that", float64(u.MaxRate(0, simTime(5*time.Second))), 150*2.5, 1e-6)
+	checkNear(t, "highest after that", float64(u.MaxRate(simTime(15*time.Second), simTime(20*time.Second))), 250*1.5, 1e-6)
 
-	morning := diurnal(1000, 100)
+	morning := diurnalCurve(1000, 100)
 	morning.Weekend = 0.5
 	morning.Bursts = []scenario.Burst{
 		{At: 6 * time.Hour, Factor: 1.5, Rise: time.Hour, Decay: 5 * time.Hour},
@@ -101,13 +102,13 @@ func TestTheHighestRateIsOneThatIsThere(t *testing.T) {
 	for now := sim.Time(0); now < u.End(); now = now.Add(time.Second) {
 		highest = max(highest, float64(u.Rate(now)))
 	}
-	near(t, "highest of a day, seen every second", float64(u.MaxRate(0, u.End())), highest, 2e-6)
+	checkNear(t, "highest of a day, seen every second", float64(u.MaxRate(0, u.End())), highest, 2e-6)
 }
 
-// randomCurve has any shape, with a weekend and up to three bursts.
-func randomCurve(s *rng.Stream) scenario.Curve {
-	c := scenario.Curve{
-		Shape: []scenario.Shape{scenario.ConstantRate, scenario.DiurnalRate, scenario.StepRate, scenario.TraceRate}[s.IntN(4)],
+// randomCurve returns a curve of any shape, with an optional weekend factor and up to three bursts.
+func randomCurve(s *rng.Stream) scenario.RateCurve {
+	c := scenario.RateCurve{
+		Shape: []scenario.RateShape{scenario.ConstantRate, scenario.DiurnalRate, scenario.StepRate, scenario.TraceRate}[s.IntN(4)],
 		Peak:  unit.Rate(10 + 1000*s.Float64()), Period: time.Duration(60+s.IntN(600)) * time.Second, Weekend: 1,
 	}
 	c.Trough = c.Peak * unit.Rate(s.Float64())
@@ -129,9 +130,9 @@ func randomCurve(s *rng.Stream) scenario.Curve {
 	return c
 }
 
-// TestRandomCurves compares the closed integral with Simpson's rule on the
-// rate, the inverse with the integral, and the bound with the rate.
-func TestRandomCurves(t *testing.T) {
+// TestRandomCurvesMatchNumericalIntegration compares the closed-form integral with Simpson's rule,
+// Inverse with Integral, and MaxRate with Rate.
+func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 	t.Parallel()
 	s := rng.New(1, "workload", "curves")
 	for i := range 300 {
@@ -146,16 +147,16 @@ func TestRandomCurves(t *testing.T) {
 				if k == 0 || k == n {
 					weight = 1
 				}
-				sum += weight * u.height(g, g.length*float64(k)/n)
+				sum += weight * u.segmentRate(g, g.seconds*float64(k)/n)
 			}
-			// The rule's error is (h⁴/180)·length·f⁗ with ωh ≤ 2π·3000/60/64 at worst;
-			// a segment of many periods is left to its parts below.
-			if u.omega*g.length/n < 0.1 {
-				near(t, fmt.Sprintf("curve %d segment %d", i, j), u.area(g, g.length), sum*g.length/n/3, 1e-6)
+			// The error of Simpson's rule is (h⁴/180)·length·f⁗, with ωh ≤ 2π·3000/60/64 at worst.
+			// Segments that span many periods are covered only by the checks below.
+			if u.omega*g.seconds/n < 0.1 {
+				checkNear(t, fmt.Sprintf("curve %d segment %d", i, j), u.segmentIntegral(g, g.seconds), sum*g.seconds/n/3, 1e-6)
 			}
 		}
 		for range 50 {
-			x := at(time.Duration(s.Float64() * float64(u.End())))
+			x := simTime(time.Duration(s.Float64() * float64(u.End())))
 			y := x.Add(time.Duration(s.Float64() * float64(u.End().Sub(x))))
 			if most := u.MaxRate(x, y+1); float64(u.Rate(x)) > float64(most)*(1+1e-9) || float64(u.Rate(y)) > float64(most)*(1+1e-9) {
 				t.Errorf("curve %d: rates %v and %v exceed the bound %v", i, u.Rate(x), u.Rate(y), most)
@@ -164,8 +165,9 @@ func TestRandomCurves(t *testing.T) {
 				t.Errorf("curve %d: the integral falls from %v to %v", i, x, y)
 			}
 			n := u.Integral(x)
-			// One nanosecond at the highest rate, and the integral's own digits.
-			near(t, fmt.Sprintf("curve %d: integral of the inverse", i), u.Integral(u.Inverse(n)), n, 1e-9+float64(u.MaxRate(0, u.End()))*1e-9)
+			// The tolerance is one nanosecond at the highest rate, plus the integral's rounding
+			// error.
+			checkNear(t, fmt.Sprintf("curve %d: integral of the inverse", i), u.Integral(u.Inverse(n)), n, 1e-9+float64(u.MaxRate(0, u.End()))*1e-9)
 		}
 		if u.Inverse(u.Integral(u.End())+1) != sim.Never {
 			t.Errorf("curve %d has an instant for more records than it has", i)
@@ -173,15 +175,15 @@ func TestRandomCurves(t *testing.T) {
 	}
 }
 
-func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
-	effort.Slow(t)
+func TestArrivalsFollowConfiguredRate(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	c := diurnal(5, 1)
+	c := diurnalCurve(5, 1)
 	c.Weekend = 0.8
 	c.Bursts = []scenario.Burst{{At: 3 * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute}}
 	u := NewCurve(c, 7*day)
 	const instances = 3
-	for _, kind := range []scenario.Arrivals{scenario.Poisson, scenario.Even} {
+	for _, kind := range []scenario.Arrivals{scenario.Poisson, scenario.EvenlySpaced} {
 		buckets := make([]float64, 7*24)
 		total := 0.0
 		for i := range instances {
@@ -192,15 +194,15 @@ func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
 					t.Fatalf("an arrival at %v after %v", now, last)
 				}
 				last = now
-				buckets[min(len(buckets)-1, int(now/at(time.Hour)))]++
+				buckets[min(len(buckets)-1, int(now/simTime(time.Hour)))]++
 				total++
 			}
 		}
 		want := u.Integral(u.End())
-		if kind == scenario.Even {
-			near(t, "even arrivals", total, want, 1/want) // one record for each phase cut off
+		if kind == scenario.EvenlySpaced {
+			checkNear(t, "even arrivals", total, want, 1/want) // allow one record for the truncated phases
 			for h, n := range buckets {
-				hour := u.Integral(at(time.Duration(h+1)*time.Hour)) - u.Integral(at(time.Duration(h)*time.Hour))
+				hour := u.Integral(simTime(time.Duration(h+1)*time.Hour)) - u.Integral(simTime(time.Duration(h)*time.Hour))
 				if math.Abs(n-hour) > 2 {
 					t.Errorf("hour %d has %v even arrivals, want %v", h, n, hour)
 				}
@@ -209,15 +211,15 @@ func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
 		}
 		chi := 0.0
 		for h, n := range buckets {
-			hour := u.Integral(at(time.Duration(h+1)*time.Hour)) - u.Integral(at(time.Duration(h)*time.Hour))
+			hour := u.Integral(simTime(time.Duration(h+1)*time.Hour)) - u.Integral(simTime(time.Duration(h)*time.Hour))
 			chi += (n - hour) * (n - hour) / hour
 		}
-		// χ² of 168 independent Poisson counts: mean 168, standard deviation √336;
-		// four of them above and below.
+		// The χ² of 168 independent Poisson counts has mean 168 and standard deviation √336. Allow
+		// four standard deviations either way.
 		if math.Abs(chi-168) > 4*math.Sqrt(336) {
 			t.Errorf("χ² of hourly counts = %.1f, want 168 ± %.0f", chi, 4*math.Sqrt(336))
 		}
-		if math.Abs(total-want) > 4*math.Sqrt(want) { // four standard deviations
+		if math.Abs(total-want) > 4*math.Sqrt(want) { // allow four standard deviations
 			t.Errorf("%v Poisson arrivals, want %v", total, want)
 		}
 	}
@@ -225,24 +227,24 @@ func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
 
 func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 	t.Parallel()
-	u := NewCurve(constant(1000), time.Second)
-	a := NewArrivals(u, scenario.Even, 0, 2, rng.Stream{})
-	b := NewArrivals(u, scenario.Even, 1, 2, rng.Stream{})
+	u := NewCurve(constantCurve(1000), time.Second)
+	a := NewArrivals(u, scenario.EvenlySpaced, 0, 2, rng.Stream{})
+	b := NewArrivals(u, scenario.EvenlySpaced, 1, 2, rng.Stream{})
 	for i := range 4 {
 		want := time.Duration(500+1000*i) * time.Microsecond
 		next := &a
 		if i%2 == 1 {
 			next = &b
 		}
-		if got := next.Next(); got != at(want) {
+		if got := next.Next(); got != simTime(want) {
 			t.Errorf("record %d of the group comes at %v, want %v", i, got, want)
 		}
 	}
 }
 
-func TestNothingComesAtRateZero(t *testing.T) {
+func TestNoArrivalsAtRateZero(t *testing.T) {
 	t.Parallel()
-	for _, c := range []scenario.Curve{constant(0), {Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 0}}}} {
+	for _, c := range []scenario.RateCurve{constantCurve(0), {Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 0}}}} {
 		a := NewArrivals(NewCurve(c, time.Hour), scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
 		if got := a.Next(); got != sim.Never {
 			t.Errorf("a record comes at %v of a curve without any", got)
@@ -250,12 +252,12 @@ func TestNothingComesAtRateZero(t *testing.T) {
 	}
 }
 
-func TestNextAllocatesNothing(t *testing.T) {
-	c := diurnal(1000, 200)
+func TestGeneratingRecordsDoesNotAllocate(t *testing.T) {
+	c := diurnalCurve(1000, 200)
 	u := NewCurve(c, day)
 	a := NewArrivals(u, scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
-	keys := NewKeys(scenario.Keys{Count: 1000, Skew: 0.9})
-	sizes := NewSizes(scenario.RecordSize{Mean: 1000, P99: 4000})
+	keys := NewKeySampler(scenario.KeyDistribution{Count: 1000, Skew: 0.9})
+	sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: 4000})
 	s := rng.New(1, "k", "k")
 	if n := testing.AllocsPerRun(1000, func() {
 		a.Next()
@@ -266,11 +268,11 @@ func TestNextAllocatesNothing(t *testing.T) {
 	}
 }
 
-func BenchmarkNext(b *testing.B) {
+func BenchmarkArrivalsNext(b *testing.B) {
 	for _, c := range []struct {
 		name  string
-		curve scenario.Curve
-	}{{"constant", constant(1000)}, {"diurnal", diurnal(1000, 200)}} {
+		curve scenario.RateCurve
+	}{{"constant", constantCurve(1000)}, {"diurnal", diurnalCurve(1000, 200)}} {
 		b.Run(c.name, func(b *testing.B) {
 			u := NewCurve(c.curve, 365*day)
 			a := NewArrivals(u, scenario.Poisson, 0, 1, rng.New(1, "a", "b"))

@@ -7,58 +7,58 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A position is a point of a curve that is known to lie before what is looked
-// for: a segment, how far into it, and the integral there.
-type position struct {
-	segment  int
-	x        float64 // s
-	integral float64
+// A curvePosition is a point on a curve from which a search can continue: a segment, an offset into
+// it, and the integral up to that point.
+type curvePosition struct {
+	segment       int
+	offsetSeconds float64 // time since the start of the segment
+	integral      float64
 }
 
-// Inverse is the first instant at which Integral reaches n, rounded to the
-// nanosecond, or sim.Never if it never does.
+// Inverse returns the first time at which Integral reaches n, rounded to the nanosecond, or
+// sim.Never if it never does.
 func (u *Curve) Inverse(n float64) sim.Time {
-	t, _ := u.inverseFrom(position{}, n)
+	t, _ := u.inverseFrom(curvePosition{}, n)
 	return t
 }
 
-// inverseFrom is Inverse for an n ≥ from.integral; it also returns the position
-// of the answer.
-func (u *Curve) inverseFrom(from position, n float64) (sim.Time, position) {
-	if n > u.total || len(u.segments) == 0 {
+// inverseFrom is like Inverse, but starts searching at from and requires n ≥ from.integral. It also
+// returns the position of the result.
+func (u *Curve) inverseFrom(from curvePosition, n float64) (sim.Time, curvePosition) {
+	if n > u.totalRecords || len(u.segments) == 0 {
 		return sim.Never, from
 	}
 	i := from.segment
-	for i+1 < len(u.segments) && u.segments[i+1].before < n {
+	for i+1 < len(u.segments) && u.segments[i+1].recordsBefore < n {
 		i++
 	}
 	s := &u.segments[i]
 	if i > from.segment {
-		from = position{segment: i, integral: s.before}
+		from = curvePosition{segment: i, integral: s.recordsBefore}
 	}
 	if n > from.integral {
-		from.x = u.solve(s, from.x, n-from.integral, n-s.before)
+		from.offsetSeconds = u.solveForOffset(s, from.offsetSeconds, n-from.integral, n-s.recordsBefore)
 		from.integral = n
 	}
-	return s.from.Add(time.Duration(math.Round(from.x * 1e9))), from
+	return s.from.Add(time.Duration(math.Round(from.offsetSeconds * 1e9))), from
 }
 
-// solve finds x > low with area(x) = records, where more of them come after
-// low. It is Newton's method within a bracket, which is halved wherever a step
-// leaves it or is not half as long as the one before. It stops at a tenth of a nanosecond, or where
-// the area has no more digits.
-func (u *Curve) solve(s *segment, low, more, records float64) float64 {
-	if !s.wave && len(s.poly) == 1 {
-		return min(low+more/s.poly[0], s.length)
+// solveForOffset finds the offset x > low at which the segment's integral equals records, of which
+// remaining lie after low. It uses Newton's method within a bracket, and bisects whenever a step
+// leaves the bracket or is not less than half the previous step. It stops at a tenth of a
+// nanosecond or at the limit of floating-point precision.
+func (u *Curve) solveForOffset(s *segment, low, remaining, records float64) float64 {
+	if !s.isDiurnal && len(s.poly) == 1 {
+		return min(low+remaining/s.poly[0], s.seconds)
 	}
-	high := s.length
+	high := s.seconds
 	x := low + (high-low)/2
-	if rate := u.height(s, low); rate > 0 {
-		x = min(x, low+more/rate)
+	if rate := u.segmentRate(s, low); rate > 0 {
+		x = min(x, low+remaining/rate)
 	}
 	step := high - low
 	for range 200 {
-		excess := u.area(s, x) - records
+		excess := u.segmentIntegral(s, x) - records
 		switch {
 		case excess > 0:
 			high = x
@@ -67,8 +67,8 @@ func (u *Curve) solve(s *segment, low, more, records float64) float64 {
 		default:
 			return x
 		}
-		next := x - excess/u.height(s, x)
-		if !(next > low && next < high && math.Abs(next-x) < step/2) { // also where the rate is 0
+		next := x - excess/u.segmentRate(s, x)
+		if !(next > low && next < high && math.Abs(next-x) < step/2) { // this also catches a rate of 0
 			next = low + (high-low)/2
 		}
 		step = math.Abs(next - x)

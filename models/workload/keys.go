@@ -10,82 +10,83 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Keys draws keys 0..count-1 of which key k has probability ∝ 1/(k+1)^skew
-// (Zipf). It is read-only once made, so that all instances share one.
-type Keys struct {
-	// One of these is set.
-	even int // how many there are, where they are few and all as likely
-	few  *alias
-	many *zipf
+// A KeySampler draws keys from 0 to count-1, where key k has a probability proportional to
+// 1/(k+1)^skew (Zipf). It is read-only after construction, so all producer instances can share one.
+type KeySampler struct {
+	// Exactly one of the following fields is set.
+	uniformCount int // number of keys, if there are few and all are equally likely
+	table        *aliasTable
+	rejection    *zipfSampler
 }
 
-// mostTabled is how many keys are looked at one by one at most: a table of them takes 12 MiB
-// and some 50 ms.
-const mostTabled = 1 << 20
+// maxTableKeys is the most keys whose weights are tabulated individually. A table of that size
+// takes 12 MiB and about 50 ms to build.
+const maxTableKeys = 1 << 20
 
-// NewKeys returns the law of k's keys. It panics if there are none.
-func NewKeys(k scenario.Keys) *Keys {
+// NewKeySampler returns a sampler for the key distribution k. It panics if k has no keys.
+func NewKeySampler(k scenario.KeyDistribution) *KeySampler {
 	if k.Count < 1 || k.Count > math.MaxInt32 || k.Skew < 0 {
 		panic(fmt.Sprintf("workload: %d keys of skew %g", k.Count, k.Skew))
 	}
-	if k.Count > mostTabled {
-		return &Keys{many: newZipf(k)}
+	if k.Count > maxTableKeys {
+		return &KeySampler{rejection: newZipfSampler(k)}
 	}
 	if k.Skew == 0 {
-		return &Keys{even: k.Count}
+		return &KeySampler{uniformCount: k.Count}
 	}
-	return &Keys{few: newAlias(weigh(k))}
+	return &KeySampler{table: newAliasTable(keyWeights(k))}
 }
 
 // Next draws a key.
-func (k *Keys) Next(stream *rng.Stream) int32 {
+func (k *KeySampler) Next(stream *rng.Stream) int32 {
 	switch {
-	case k.even > 0:
-		return int32(min(int(stream.Float64()*float64(k.even)), k.even-1))
-	case k.few != nil:
-		return k.few.next(stream)
+	case k.uniformCount > 0:
+		return int32(min(int(stream.Float64()*float64(k.uniformCount)), k.uniformCount-1))
+	case k.table != nil:
+		return k.table.next(stream)
 	}
-	return k.many.next(stream)
+	return k.rejection.next(stream)
 }
 
-// weigh is the weight of each key, ∝ 1/(k+1)^skew, and the sum of all. Those behind the first
-// mostTabled are in the sum alone.
-func weigh(k scenario.Keys) (weights []float64, sum float64) {
-	weights = make([]float64, min(k.Count, mostTabled))
+// keyWeights returns the weight 1/(k+1)^skew of each key k, and the sum of all weights. Keys beyond
+// the first maxTableKeys are included only in the sum.
+func keyWeights(k scenario.KeyDistribution) (weights []float64, sum float64) {
+	weights = make([]float64, min(k.Count, maxTableKeys))
 	if len(weights) < k.Count {
-		z := newZipf(k)
-		sum = z.last - z.area(float64(len(weights))+0.5)
+		z := newZipfSampler(k)
+		sum = z.maxArea - z.areaUpTo(float64(len(weights))+0.5)
 	}
-	for i := len(weights) - 1; i >= 0; i-- { // the small ones first: no digits lost
+	for i := len(weights) - 1; i >= 0; i-- { // add the smallest weights first, for precision
 		weights[i] = math.Pow(float64(i+1), -k.Skew)
 		sum += weights[i]
 	}
 	return weights, sum
 }
 
-// Shares are the parts of the records that partitions get by the records' keys. Each is worked
-// out once, as a scenario may have hundreds of producers with the same keys, and a year thousands of incidents.
-type Shares struct {
+// A PartitionShareCache computes the fraction of keyed records that each partition receives. It
+// caches the results, because a scenario may have hundreds of producers with the same keys and a
+// simulated year has thousands of incidents.
+type PartitionShareCache struct {
 	mutex sync.Mutex
-	known map[keyed][]float64
+	cache map[shareCacheKey][]float64
 }
 
-// keyed is what shares follow from.
-type keyed struct {
-	keys       scenario.Keys
+// A shareCacheKey holds the inputs that determine the partition shares.
+type shareCacheKey struct {
+	keys       scenario.KeyDistribution
 	partitions int
 }
 
-// Of is the part of the records of k's keys that each partition gets. Rare keys beyond the first
-// million come to all partitions alike.
-func (s *Shares) Of(k scenario.Keys, partitions int) []float64 {
+// SharesFor returns the fraction of records that each partition receives for the key distribution
+// k. Rare keys beyond the first million are spread evenly over all partitions.
+func (s *PartitionShareCache) SharesFor(k scenario.KeyDistribution, partitions int) []float64 {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	shares, known := s.known[keyed{k, partitions}]
-	if known {
+	shares, cached := s.cache[shareCacheKey{k, partitions}]
+	if cached {
 		return shares
 	}
-	weights, sum := weigh(k)
+	weights, sum := keyWeights(k)
 	shares = make([]float64, partitions)
 	rest := 1.0
 	for key, weight := range weights {
@@ -97,15 +98,15 @@ func (s *Shares) Of(k scenario.Keys, partitions int) []float64 {
 			shares[i] += rest / float64(partitions)
 		}
 	}
-	if s.known == nil {
-		s.known = make(map[keyed][]float64)
+	if s.cache == nil {
+		s.cache = make(map[shareCacheKey][]float64)
 	}
-	s.known[keyed{k, partitions}] = shares
+	s.cache[shareCacheKey{k, partitions}] = shares
 	return shares
 }
 
-// PartitionOfKey is where both clients put the records of a key whose bytes are
-// its decimal digits: murmur2 without its sign bit, modulo the number of partitions
+// PartitionOfKey returns the partition that both the Java client and franz-go choose for a key
+// whose bytes are its decimal digits: murmur2 without the sign bit, modulo the number of partitions
 // (BuiltInPartitioner.partitionForKey; kgo KafkaHasher).
 func PartitionOfKey(key int32, partitions int) int32 {
 	var digits [20]byte

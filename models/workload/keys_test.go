@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// The answers are those of Kafka's own test (UtilsTest.testMurmur2).
-func TestMurmur2IsKafkas(t *testing.T) {
+// The expected hashes come from Kafka's own test (UtilsTest.testMurmur2).
+func TestMurmur2MatchesKafka(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		text string
@@ -33,14 +33,15 @@ func TestMurmur2IsKafkas(t *testing.T) {
 	}
 }
 
-// Few keys are drawn otherwise than many: both follow the law, at any skew.
+// Small and large key sets use different samplers. Both must follow the Zipf distribution at any
+// skew.
 func TestKeysFollowZipf(t *testing.T) {
 	t.Parallel()
 	for _, skew := range []float64{0, 0.5, 0.9, 1, 1.5, 10} {
 		const count, draws = 200, 100_000
-		k := scenario.Keys{Count: count, Skew: skew}
-		weights, sum := weigh(k)
-		for name, keys := range map[string]*Keys{"few": NewKeys(k), "many": {many: newZipf(k)}} {
+		k := scenario.KeyDistribution{Count: count, Skew: skew}
+		weights, sum := keyWeights(k)
+		for name, keys := range map[string]*KeySampler{"few": NewKeySampler(k), "many": {rejection: newZipfSampler(k)}} {
 			s := rng.New(1, "keys", "draws")
 			seen := make([]float64, count)
 			for range draws {
@@ -49,13 +50,13 @@ func TestKeysFollowZipf(t *testing.T) {
 			chi, classes, want, got := 0.0, 0.0, 0.0, 0.0
 			for key, weight := range weights {
 				want, got = want+draws*weight/sum, got+seen[key]
-				if want >= 10 || key == count-1 { // rare keys together, as the law of χ² needs some of each class
+				if want >= 10 || key == count-1 { // pool rare keys, because the χ² test needs enough draws per class
 					chi += (got - want) * (got - want) / max(want, 1)
 					classes++
 					want, got = 0, 0
 				}
 			}
-			// Four standard deviations of χ², and what a last class of few adds.
+			// Allow four standard deviations of χ², plus a margin for a small last class.
 			if free := classes - 1; math.Abs(chi-free) > 4*math.Sqrt(2*free)+3 {
 				t.Errorf("skew %g, drawn like %s: χ² = %.1f, want %.0f ± %.0f", skew, name, chi, free, 4*math.Sqrt(2*free))
 			}
@@ -63,8 +64,9 @@ func TestKeysFollowZipf(t *testing.T) {
 	}
 }
 
-// The most keys that a scenario may have are as frequent as their harmonic numbers say.
-func TestVeryManyKeys(t *testing.T) {
+// With the maximum number of keys that a scenario allows, key frequencies must match the
+// generalized harmonic numbers.
+func TestBillionKeysFollowZipf(t *testing.T) {
 	t.Parallel()
 	const count, draws = 1_000_000_000, 20_000
 	for _, c := range []struct{ skew, first1000 float64 }{
@@ -72,7 +74,7 @@ func TestVeryManyKeys(t *testing.T) {
 		{1, 7.485471 / 21.300482}, // H(1000) and H(10⁹) = ln 10⁹ + γ
 		{2, 1.643935 / 1.644934},
 	} {
-		keys, s := NewKeys(scenario.Keys{Count: count, Skew: c.skew}), rng.New(1, "keys", "draws")
+		keys, s := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: c.skew}), rng.New(1, "keys", "draws")
 		frequent := 0.0
 		for range draws {
 			if keys.Next(&s) < 1000 {
@@ -85,10 +87,10 @@ func TestVeryManyKeys(t *testing.T) {
 	}
 }
 
-// Partitions share the records of all keys, the rare ones included.
-func TestVeryManyKeysHavePartitions(t *testing.T) {
+// The partition shares must cover all keys, including the rare ones that are not tabulated.
+func TestPartitionSharesIncludeRareKeys(t *testing.T) {
 	t.Parallel()
-	total, shares := 0.0, new(Shares).Of(scenario.Keys{Count: 100_000_000}, 12)
+	total, shares := 0.0, new(PartitionShareCache).SharesFor(scenario.KeyDistribution{Count: 100_000_000}, 12)
 	for p, share := range shares {
 		total += share
 		if math.Abs(share-1.0/12) > 0.001 {
@@ -103,7 +105,7 @@ func TestVeryManyKeysHavePartitions(t *testing.T) {
 func BenchmarkKeys(b *testing.B) {
 	for name, count := range map[string]int{"few": 10_000, "many": 100_000_000} {
 		b.Run(name, func(b *testing.B) {
-			keys, s := NewKeys(scenario.Keys{Count: count, Skew: 0.9}), rng.New(1, "keys", "draws")
+			keys, s := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: 0.9}), rng.New(1, "keys", "draws")
 			for b.Loop() {
 				PartitionOfKey(keys.Next(&s), 12)
 			}
@@ -111,15 +113,15 @@ func BenchmarkKeys(b *testing.B) {
 	}
 }
 
-func TestSizesHaveTheirMeanAndPercentile(t *testing.T) {
+func TestSizesMatchConfiguredMeanAndP99(t *testing.T) {
 	t.Parallel()
-	fixed := NewSizes(scenario.RecordSize{Mean: 100, P99: 100, Fixed: true})
+	fixed := NewSizeSampler(scenario.RecordSize{Mean: 100, P99: 100, Fixed: true})
 	s := rng.New(1, "sizes", "draws")
 	if got := fixed.Next(&s); got != 100 {
 		t.Errorf("a fixed size of 100 is %d", got)
 	}
 	for _, p99 := range []unit.Bytes{2000, 5000, 12000} {
-		sizes := NewSizes(scenario.RecordSize{Mean: 1000, P99: p99})
+		sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: p99})
 		const draws = 400_000
 		all := make([]unit.Bytes, draws)
 		sum, squares := 0.0, 0.0
@@ -130,12 +132,12 @@ func TestSizesHaveTheirMeanAndPercentile(t *testing.T) {
 		}
 		mean := sum / draws
 		spread := math.Sqrt((squares/draws - mean*mean) / draws)
-		if math.Abs(mean-1000) > 4*spread+0.5 { // four standard errors, and rounding to bytes
+		if math.Abs(mean-1000) > 4*spread+0.5 { // allow four standard errors, plus rounding to whole bytes
 			t.Errorf("p99 %d: mean = %.1f ± %.1f, want 1000", p99, mean, spread)
 		}
 		slices.Sort(all)
 		below, _ := slices.BinarySearch(all, p99)
-		// A count of 1 % has a standard deviation of √(n·0.01·0.99).
+		// The number of draws above the 99th percentile has a standard deviation of √(n·0.01·0.99).
 		if got := float64(draws - below); math.Abs(got-0.01*draws) > 4*math.Sqrt(draws*0.01*0.99)+1 {
 			t.Errorf("p99 %d: %v of %d sizes are above it", p99, got, draws)
 		}

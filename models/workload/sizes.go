@@ -9,35 +9,35 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Sizes is the law of record sizes: fixed, or lognormal.
-type Sizes struct {
-	fixed     unit.Bytes // 0 when lognormal
-	mu, sigma float64    // of the logarithm of bytes
+// A SizeSampler draws record sizes, which are either fixed or lognormal.
+type SizeSampler struct {
+	fixed     unit.Bytes // the fixed size; 0 if sizes are lognormal
+	mu, sigma float64    // mean and standard deviation of ln(size in bytes)
 }
 
-// NewSizes returns the law with r's mean and 99th percentile. It panics if there is
-// none (rng.LognormalSigma).
-func NewSizes(r scenario.RecordSize) Sizes {
+// NewSizeSampler returns a sampler with r's mean and 99th percentile. It panics if no such
+// distribution exists (rng.LognormalSigma).
+func NewSizeSampler(r scenario.RecordSize) SizeSampler {
 	if r.Mean < 1 || !r.Fixed && r.P99 < r.Mean {
 		panic(fmt.Sprintf("workload: record sizes of mean %d and 99th percentile %d", r.Mean, r.P99))
 	}
 	if r.Fixed || r.P99 == r.Mean {
-		return Sizes{fixed: r.Mean}
+		return SizeSampler{fixed: r.Mean}
 	}
 	sigma := rng.LognormalSigma(float64(r.Mean), float64(r.P99))
-	return Sizes{mu: math.Log(float64(r.Mean)) - sigma*sigma/2, sigma: sigma}
+	return SizeSampler{mu: math.Log(float64(r.Mean)) - sigma*sigma/2, sigma: sigma}
 }
 
-// Most is what one of a thousand million records exceeds.
-func (s *Sizes) Most() unit.Bytes {
+// PracticalMax returns the size that only one in a billion records exceeds.
+func (s *SizeSampler) PracticalMax() unit.Bytes {
 	if s.fixed > 0 {
 		return s.fixed
 	}
 	return unit.Bytes(math.Exp(s.mu + float64(6*s.sigma)))
 }
 
-// Above is the share of records that are larger than a size.
-func (s *Sizes) Above(size unit.Bytes) float64 {
+// FractionAbove returns the fraction of records that are larger than size.
+func (s *SizeSampler) FractionAbove(size unit.Bytes) float64 {
 	switch {
 	case s.fixed > size:
 		return 1
@@ -48,7 +48,7 @@ func (s *Sizes) Above(size unit.Bytes) float64 {
 }
 
 // Next draws a size of at least one byte.
-func (s *Sizes) Next(stream *rng.Stream) unit.Bytes {
+func (s *SizeSampler) Next(stream *rng.Stream) unit.Bytes {
 	if s.fixed > 0 {
 		return s.fixed
 	}

@@ -7,23 +7,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// An alias is a table of Walker's alias method in Vose's form (Vose, A linear algorithm for
-// generating random numbers with a given distribution, IEEE Trans. Software Eng. 17(9), 1991):
-// a draw takes one random word whatever the skew, and no logarithm.
-type alias struct {
-	keep  []float64 // probability of keeping the column drawn
-	other []int32   // else this one
+// An aliasTable implements Walker's alias method in Vose's form (Vose, A linear algorithm for
+// generating random numbers with a given distribution, IEEE Trans. Software Eng. 17(9), 1991). A
+// draw takes one random word and no logarithm, regardless of the skew.
+type aliasTable struct {
+	keepProbability []float64 // probability of returning the drawn column's own key
+	aliasKey        []int32   // key to return instead of the column's own
 }
 
-// newAlias makes the table in the place of the weights.
-func newAlias(weights []float64, sum float64) *alias {
+// newAliasTable builds an alias table. It overwrites weights, which becomes part of the table.
+func newAliasTable(weights []float64, sum float64) *aliasTable {
 	count := len(weights)
-	t := &alias{keep: weights, other: make([]int32, count)}
+	t := &aliasTable{keepProbability: weights, aliasKey: make([]int32, count)}
 	small, large := make([]int32, 0, count), make([]int32, 0, count)
-	for i := range t.keep {
-		t.keep[i] *= float64(count) / sum
-		t.other[i] = int32(i)
-		if t.keep[i] < 1 {
+	for i := range t.keepProbability {
+		t.keepProbability[i] *= float64(count) / sum
+		t.aliasKey[i] = int32(i)
+		if t.keepProbability[i] < 1 {
 			small = append(small, int32(i))
 		} else {
 			large = append(large, int32(i))
@@ -32,55 +32,57 @@ func newAlias(weights []float64, sum float64) *alias {
 	for len(small) > 0 && len(large) > 0 {
 		s, l := small[len(small)-1], large[len(large)-1]
 		small = small[:len(small)-1]
-		t.other[s] = l
-		t.keep[l] -= 1 - t.keep[s]
-		if t.keep[l] < 1 {
+		t.aliasKey[s] = l
+		t.keepProbability[l] -= 1 - t.keepProbability[s]
+		if t.keepProbability[l] < 1 {
 			large = large[:len(large)-1]
 			small = append(small, l)
 		}
 	}
-	for _, i := range small { // left over by rounding
-		t.keep[i] = 1
+	for _, i := range small { // entries left over because of rounding
+		t.keepProbability[i] = 1
 	}
 	return t
 }
 
-func (t *alias) next(stream *rng.Stream) int32 {
-	x := stream.Float64() * float64(len(t.keep))
-	i := min(int(x), len(t.keep)-1)
-	if x-float64(i) < t.keep[i] {
+func (t *aliasTable) next(stream *rng.Stream) int32 {
+	x := stream.Float64() * float64(len(t.keepProbability))
+	i := min(int(x), len(t.keepProbability)-1)
+	if x-float64(i) < t.keepProbability[i] {
 		return int32(i)
 	}
-	return t.other[i]
+	return t.aliasKey[i]
 }
 
-// A zipf draws keys without a table, by rejection-inversion (Hörmann and Derflinger,
+// A zipfSampler draws keys without a table, by rejection-inversion (Hörmann and Derflinger,
 // Rejection-inversion to generate variates from monotone discrete distributions, ACM Trans.
-// Modeling and Computer Simulation 6(3), 1996): it picks a point under x^-skew, in which key
-// k-1 has the piece that ends at k+½, and keeps it if it lies in the last k^-skew of that piece.
-type zipf struct {
-	skew, count float64
-	first, last float64 // where the first piece begins and the last one ends, as areas
+// Modeling and Computer Simulation 6(3), 1996). It picks a point in the area under x^-skew, where
+// key k-1 owns the strip that ends at k+½, and accepts the point if it lies in the last k^-skew of
+// that strip's area.
+type zipfSampler struct {
+	skew, count      float64
+	minArea, maxArea float64 // areas at the start of the first strip and the end of the last
 }
 
-func newZipf(k scenario.Keys) *zipf {
-	z := &zipf{skew: k.Skew, count: float64(k.Count)}
-	z.first, z.last = z.area(1.5)-1, z.area(z.count+0.5)
+func newZipfSampler(k scenario.KeyDistribution) *zipfSampler {
+	z := &zipfSampler{skew: k.Skew, count: float64(k.Count)}
+	z.minArea, z.maxArea = z.areaUpTo(1.5)-1, z.areaUpTo(z.count+0.5)
 	return z
 }
 
-func (z *zipf) next(stream *rng.Stream) int32 {
+func (z *zipfSampler) next(stream *rng.Stream) int32 {
 	for {
-		at := z.first + float64(stream.Float64()*(z.last-z.first))
-		k := min(max(1, math.Round(z.reach(at))), z.count)
-		if at >= z.area(k+0.5)-math.Pow(k, -z.skew) {
+		at := z.minArea + float64(stream.Float64()*(z.maxArea-z.minArea))
+		k := min(max(1, math.Round(z.inverseArea(at))), z.count)
+		if at >= z.areaUpTo(k+0.5)-math.Pow(k, -z.skew) {
 			return int32(k) - 1
 		}
 	}
 }
 
-// area is that under x^-skew from 1 to x: (x^(1-skew) - 1)/(1-skew), and ln x at skew 1.
-func (z *zipf) area(x float64) float64 {
+// areaUpTo returns the area under x^-skew from 1 to x: (x^(1-skew) - 1)/(1-skew), or ln x for skew
+// 1.
+func (z *zipfSampler) areaUpTo(x float64) float64 {
 	log := math.Log(x)
 	if z.skew == 1 {
 		return log
@@ -88,8 +90,8 @@ func (z *zipf) area(x float64) float64 {
 	return math.Expm1((1-z.skew)*log) / (1 - z.skew)
 }
 
-// reach is the x up to which the area is so large.
-func (z *zipf) reach(area float64) float64 {
+// inverseArea returns the x at which areaUpTo equals area.
+func (z *zipfSampler) inverseArea(area float64) float64 {
 	if z.skew == 1 {
 		return math.Exp(area)
 	}

@@ -10,21 +10,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Run is replication number (from 0): as many incidents of each kind as chance gives, each of which
-// costs what one of the simulated ones did.
+// Run draws the replication with the given zero-based number. Each class occurs a random number of
+// times, and each occurrence has the impact of a randomly chosen sample incident.
 func (s *Study) Run(number int) result.Replication {
-	run := make(counts, len(s.table.columns))
-	copy(run, s.table.quiet)
-	for i := range s.kinds {
-		k := &s.kinds[i]
-		draws := rng.New(rng.Derive(s.setup.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), k.what)
-		for range s.times(k, &draws) {
-			x := &k.examples[draws.IntN(len(k.examples))]
+	run := make(metricValues, len(s.table.columns))
+	copy(run, s.table.baseline)
+	for i := range s.classes {
+		k := &s.classes[i]
+		draws := rng.New(rng.DeriveSeed(s.setup.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), k.name)
+		for range s.drawIncidentCount(k, &draws) {
+			x := &k.samples[draws.IntN(len(k.samples))]
 			for c := range run {
-				if s.table.columns[c].rule == worst {
-					run[c] = max(run[c], x.cost[c])
+				if s.table.columns[c].aggregation == aggregateMax {
+					run[c] = max(run[c], x.impact[c])
 				} else {
-					run[c] += x.cost[c]
+					run[c] += x.impact[c]
 				}
 			}
 		}
@@ -32,10 +32,10 @@ func (s *Study) Run(number int) result.Replication {
 	return result.Replication{Index: number, Observations: s.table.observations(run)}
 }
 
-// times is how often a kind comes in one run.
-func (s *Study) times(k *kind, draws rand.Source) int {
-	if k.often == 0 || len(k.examples) == 0 {
+// drawIncidentCount draws the Poisson-distributed number of incidents of a class in one run.
+func (s *Study) drawIncidentCount(k *incidentClass, draws rand.Source) int {
+	if k.frequency == 0 || len(k.samples) == 0 {
 		return 0
 	}
-	return int(distuv.Poisson{Lambda: k.often, Src: draws}.Rand())
+	return int(distuv.Poisson{Lambda: k.frequency, Src: draws}.Rand())
 }

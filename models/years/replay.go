@@ -7,61 +7,62 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 )
 
-// A Replay is an incident that can be simulated again, to look into it.
+// A Replay is an incident that can be simulated again for inspection.
 type Replay struct {
 	*impact.Replay
-	Cause string
-	Often float64 // such incidents in a run
+	Cause     string
+	Frequency float64 // expected number of such incidents per run
 }
 
-// Replay is a usual incident of the kind that costs most of a metric; nil where none costs anything.
+// Replay returns a typical incident of the class that contributes most to a metric, or nil if no
+// class contributes.
 func (s *Study) Replay(ctx context.Context, metric string) (*Replay, error) {
-	at := s.table.at(metric)
-	if at < 0 {
+	column := s.table.indexOf(metric)
+	if column < 0 {
 		return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 	}
-	k, most := -1, 0.0
-	for i := range s.kinds {
-		cost := s.costs(&s.kinds[i], s.table.column(at)).mean
-		if s.table.columns[at].rule != worst {
-			cost *= s.kinds[i].often
+	k, highest := -1, 0.0
+	for i := range s.classes {
+		cost := s.impactPerIncident(&s.classes[i], s.table.columnQuantity(column)).mean
+		if s.table.columns[column].aggregation != aggregateMax {
+			cost *= s.classes[i].frequency
 		}
-		if cost > most {
-			k, most = i, cost
+		if cost > highest {
+			k, highest = i, cost
 		}
 	}
 	if k < 0 {
 		return nil, nil //nolint:nilnil // as above
 	}
-	x := s.usual(&s.kinds[k], at)
-	if own, note := s.setup.example(x); own != nil {
-		return &Replay{&impact.Replay{Spec: own, Named: own, Number: x.number}, s.kinds[k].words(note), s.kinds[k].often}, nil
+	x := s.typicalIncident(&s.classes[k], column)
+	if spec, note := s.setup.replaySpec(x); spec != nil {
+		return &Replay{&impact.Replay{Spec: spec, NamedSpec: spec, Number: x.replication}, s.classes[k].describe(note), s.classes[k].frequency}, nil
 	}
-	drawn, err := s.window(x.faults, x.lasts()).NewRunner(s.market(x)).Counted(ctx, x.number)
+	drawn, err := s.windowModel(x.faults, x.windowDuration()).NewRunner(s.samplerFor(x)).FirstSummaryIncident(ctx, x.replication)
 	if err != nil || drawn == nil {
 		return nil, err
 	}
-	played, err := s.market(x).Replay(ctx, drawn.Incident, drawn.Draw)
-	return &Replay{played, s.kinds[k].words("on a few brokers like yours"), s.kinds[k].often}, err
+	replay, err := s.samplerFor(x).Replay(ctx, drawn.Incident, drawn.Draw)
+	return &Replay{replay, s.classes[k].describe("on a few brokers like yours"), s.classes[k].frequency}, err
 }
 
-// words are those of the kind, with a note on the incident that is told of it.
-func (k *kind) words(note string) string {
+// describe returns the name of the class, followed by note in parentheses if note is not empty.
+func (k *incidentClass) describe(note string) string {
 	if note == "" {
-		return k.what
+		return k.name
 	}
-	return k.what + " (" + note + ")"
+	return k.name + " (" + note + ")"
 }
 
-// usual is the incident of a kind whose cost is nearest to what they cost on average, of those that cost
-// anything.
-func (s *Study) usual(k *kind, at int) *incident {
-	mean := s.costs(k, s.table.column(at)).mean
-	best, off := 0, math.Inf(1)
-	for i := range k.examples {
-		if cost := k.examples[i].cost[at]; cost > 0 && math.Abs(cost-mean) < off {
-			best, off = i, math.Abs(cost-mean)
+// typicalIncident returns the sample of a class whose positive impact on a column is closest to the
+// class mean.
+func (s *Study) typicalIncident(k *incidentClass, column int) *incident {
+	mean := s.impactPerIncident(k, s.table.columnQuantity(column)).mean
+	best, distance := 0, math.Inf(1)
+	for i := range k.samples {
+		if cost := k.samples[i].impact[column]; cost > 0 && math.Abs(cost-mean) < distance {
+			best, distance = i, math.Abs(cost-mean)
 		}
 	}
-	return &k.examples[best]
+	return &k.samples[best]
 }

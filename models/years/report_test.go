@@ -7,30 +7,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestPartsHoldWhatRunsDoNotRuleOut: crashes that lost nothing in 12 incidents may still lose something,
-// which widens the interval of all; and machines that reboot alone are counted with those that do it in
-// pairs, though only these have lost any.
-func TestPartsHoldWhatRunsDoNotRuleOut(t *testing.T) {
+// TestReportIncludesPossibleButUnobservedLosses checks that crashes which lost nothing in 12
+// samples still get a positive upper bound. It also checks that single and paired machine reboots
+// are merged into one cause, although only the pairs lost records.
+func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	t.Parallel()
 	s := &Study{setup: setup{spec: &scenario.Spec{Duration: scenario.Year}}}
-	s.table.columns = []column{{generated, adds}}
+	s.table.columns = []metricColumn{{metricGenerated, aggregateSum}}
 	for _, name := range result.LostNames() {
-		s.table.columns = append(s.table.columns, column{name, adds})
+		s.table.columns = append(s.table.columns, metricColumn{name, aggregateSum})
 	}
-	s.table.quiet = make(counts, len(s.table.columns))
-	s.table.quiet[0] = 1e9
+	s.table.baseline = make(metricValues, len(s.table.columns))
+	s.table.baseline[0] = 1e9
 	incidents := func(lost float64) []incident {
 		all := make([]incident, 12)
 		for i := range all {
-			all[i].fine, all[i].cost = true, make(counts, len(s.table.columns))
-			all[i].cost[s.table.at(lostAcked)] = lost
+			all[i].usesFineSampler, all[i].impact = true, make(metricValues, len(s.table.columns))
+			all[i].impact[s.table.indexOf(metricLostAcked)] = lost
 		}
 		return all
 	}
-	s.kinds = []kind{
-		{what: "a process crashes", often: 24, examples: incidents(0)},
-		{what: "a machine reboots", often: 4, examples: incidents(0)},
-		{what: "a machine reboots", often: 1, examples: incidents(100)},
+	s.classes = []incidentClass{
+		{name: "a process crashes", frequency: 24, samples: incidents(0)},
+		{name: "a machine reboots", frequency: 4, samples: incidents(0)},
+		{name: "a machine reboots", frequency: 1, samples: incidents(100)},
 	}
 	parts := s.Report().Parts
 	if len(parts) != 2 {
@@ -44,13 +44,14 @@ func TestPartsHoldWhatRunsDoNotRuleOut(t *testing.T) {
 	}
 }
 
-// TestWhatTakesManyBrokersIsNamedSo: a power cut of a cluster is no machine's.
-func TestWhatTakesManyBrokersIsNamedSo(t *testing.T) {
+// TestClusterWideFaultDescription checks that a power outage of a whole cluster is not described as
+// the loss of one machine.
+func TestClusterWideFaultDescription(t *testing.T) {
 	t.Parallel()
 	s := &setup{}
 	for each, want := range map[string]string{"machine": "a broker's machine is lost", "cluster": "machine loss in a cluster"} {
 		f := scenario.Fault{Kind: scenario.MachineLoss, Process: &scenario.FaultProcess{Each: each}}
-		if got := s.words(&f); got != want {
+		if got := s.describeFault(&f); got != want {
 			t.Errorf("each %s: %q, want %q", each, got, want)
 		}
 	}

@@ -10,23 +10,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A setup is what a scenario says of its brokers, of where partitions stand on them, and of what fails.
+// A setup holds what the yearly model derives from a scenario: its brokers, its partition
+// placements and the units that can fail.
 type setup struct {
 	spec   *scenario.Spec
-	period time.Duration // after which the load is as before
-	// placements are where partitions stand, by number of a run.
-	placements [][][]int
-	peaks      []float64           // records/s at the peak, by partition
-	units      [][]scenario.Target // what may fail, by fault
-	keyed      *workload.Shares
+	period time.Duration // period after which the load repeats
+	// placements holds the brokers of each partition, indexed by run number and partition.
+	placements   [][][]int
+	peakRates    []float64           // peak records/s per partition
+	failureUnits [][]scenario.Target // per fault, the targets that can fail
+	keyShares    *workload.PartitionShareCache
 }
 
-// longestPeriod is the longest curve that is taken as it is.
-const longestPeriod = 14 * 24 * time.Hour
+// maxLoadPeriod is the longest load curve that is simulated in full.
+const maxLoadPeriod = 14 * 24 * time.Hour
 
-// periodOf is the time after which a scenario's load is as before: a day, a week with weekends, the
-// length of a trace.
-func periodOf(spec *scenario.Spec) time.Duration {
+// loadPeriod returns the time after which a scenario's load repeats, such as a day, a week if
+// weekends differ, or the length of a trace.
+func loadPeriod(spec *scenario.Spec) time.Duration {
 	longest := time.Hour
 	for i := range spec.Producers {
 		c := &spec.Producers[i].Rate
@@ -41,11 +42,12 @@ func periodOf(spec *scenario.Spec) time.Duration {
 			longest = max(longest, (b.At + b.Rise + b.Hold + b.Decay + 24*time.Hour).Truncate(24*time.Hour))
 		}
 	}
-	return min(longest, longestPeriod, spec.Duration)
+	return min(longest, maxLoadPeriod, spec.Duration)
 }
 
-// kept is how old logs are: as old as the longest retention lets them get, or as the scenario.
-func (s *setup) kept() time.Duration {
+// logAge returns the age of the oldest records: the longest retention time, capped at the
+// scenario's duration.
+func (s *setup) logAge() time.Duration {
 	longest := time.Duration(0)
 	for i := range s.spec.Topics {
 		longest = max(longest, s.spec.Topics[i].Config.RetentionTime)
@@ -53,9 +55,10 @@ func (s *setup) kept() time.Duration {
 	return min(longest, s.spec.Duration)
 }
 
-// placement is where the partitions of a run stand, by broker as numbered through all clusters.
+// placement returns the brokers of each partition in a run. Brokers are numbered consecutively
+// across all clusters.
 func (s *setup) placement(number int) [][]int {
-	placed := flow.Sharing(s.spec, s.keyed).Placement(number)
+	placed := flow.NewWithKeyShares(s.spec, s.keyShares).Placement(number)
 	sets := make([][]int, len(placed))
 	for i, replicas := range placed {
 		for _, b := range replicas {
@@ -65,51 +68,52 @@ func (s *setup) placement(number int) [][]int {
 	return sets
 }
 
-// hit is the brokers that were away at some time of an incident.
-func (x *incident) hit() map[int]bool {
-	hit := make(map[int]bool)
+// affectedBrokers returns the brokers that were down at any time during the incident.
+func (x *incident) affectedBrokers() map[int]bool {
+	affected := make(map[int]bool)
 	for i := range x.outages {
 		for _, b := range x.outages[i].Brokers {
-			hit[int(b)] = true
+			affected[int(b)] = true
 		}
 	}
-	return hit
+	return affected
 }
 
-// spares says whether each partition kept a copy on a broker that nothing had hit.
-func (s *setup) spares(x *incident) bool {
-	hit := x.hit()
-	for _, replicas := range s.placements[x.number] {
-		if !slices.ContainsFunc(replicas, func(b int) bool { return !hit[b] }) {
+// leavesReplicaUnaffected reports whether every partition has a replica on a broker that the
+// incident did not affect.
+func (s *setup) leavesReplicaUnaffected(x *incident) bool {
+	affected := x.affectedBrokers()
+	for _, replicas := range s.placements[x.replication] {
+		if !slices.ContainsFunc(replicas, func(b int) bool { return !affected[b] }) {
 			return false
 		}
 	}
 	return true
 }
 
-// partition is the place of a target's partition among all.
-func (s *setup) partition(t *scenario.Target) int {
-	before := 0
+// partitionIndex returns the index of a target's partition among the partitions of all topics.
+func (s *setup) partitionIndex(t *scenario.Target) int {
+	offset := 0
 	for i := range t.Topic {
-		before += s.spec.Topics[i].Partitions
+		offset += s.spec.Topics[i].Partitions
 	}
-	return before + t.Partition
+	return offset + t.Partition
 }
 
-// brokersOf are those that a target names, numbered through all clusters.
+// brokersOf returns the brokers that a target names, numbered consecutively across all clusters.
 func (s *setup) brokersOf(t *scenario.Target) []int {
-	before := 0
+	offset := 0
 	for i := range t.Cluster {
-		before += len(s.spec.Clusters[i].Brokers)
+		offset += len(s.spec.Clusters[i].Brokers)
 	}
 	switch t.Kind { //nolint:exhaustive // the others are no brokers, or meet nobody by chance
 	case scenario.TargetBroker:
-		return []int{before + t.Node}
+		return []int{offset + t.Node}
 	case scenario.TargetRack, scenario.TargetCluster:
 		var all []int
 		for b := range s.spec.Clusters[t.Cluster].Brokers {
 			if t.Kind == scenario.TargetCluster || s.spec.Clusters[t.Cluster].Brokers[b].Rack == t.Rack {
-				all = append(all, before+b+1)
+				all = append(all, offset+b+1)
 			}
 		}
 		return all
@@ -117,8 +121,8 @@ func (s *setup) brokersOf(t *scenario.Target) []int {
 	return nil
 }
 
-// brokerAt is the target that a broker's number through all clusters stands for.
-func (s *setup) brokerAt(number int) scenario.Target {
+// brokerTarget returns the target for a broker whose number counts across all clusters.
+func (s *setup) brokerTarget(number int) scenario.Target {
 	for i := range s.spec.Clusters {
 		if n := len(s.spec.Clusters[i].Brokers); number > n {
 			number -= n
@@ -129,8 +133,8 @@ func (s *setup) brokerAt(number int) scenario.Target {
 	panic(fmt.Sprintf("years: there is no broker %d", number))
 }
 
-// confirmed says whether all producers wait for all copies. What they are told is written then is on
-// each copy in sync, so that nothing is lost while one of them is untouched.
-func (s *setup) confirmed() bool {
+// allProducersUseAcksAll reports whether every producer uses acks=all. Acknowledged records are
+// then on every in-sync replica, so none is lost while one of those replicas is unaffected.
+func (s *setup) allProducersUseAcksAll() bool {
 	return !slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll })
 }

@@ -11,80 +11,84 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// Options are the choices of a study.
+// Options configures a Study.
 type Options struct {
-	Market *impact.Market // where its days buy what incidents cost
-	// Rare is where they buy what several failures at a time cost: hardly two of these are alike, so that
-	// many that are simulated once or twice tell more than one that is simulated often.
-	Rare *impact.Market
-	// Fine is where they buy what decides the result: its prices have Finely times as many incidents.
-	Fine *impact.Market
-	// Incidents is how many of each kind are simulated, at least 12.
-	Incidents int
-	// Each calls do for 0..n-1, as many at a time as it likes. The result does not depend on it.
-	Each func(n int, do func(i int))
-	// Like is a study of the same scenario with other rates of failures: what one costs is taken from
-	// there. It may be nil.
-	Like *Study
-	// Progress is told how many incidents are counted; it may be nil.
-	Progress func(what string, done, total int)
+	Sampler *impact.Sampler // provides incident impacts to the flow model
+	// MultiFaultSampler provides the impacts of incidents with several faults. Hardly any two of
+	// them are the same, so simulating many of them once or twice is more informative than
+	// simulating one many times.
+	MultiFaultSampler *impact.Sampler
+	// FineSampler provides the impacts of the incidents that dominate the result. It has
+	// FineSampleFactor times as many samples.
+	FineSampler *impact.Sampler
+	// SamplesPerClass is how many incidents of each class are simulated, at least 12.
+	SamplesPerClass int
+	// ParallelFor calls do for 0..n-1 with any degree of concurrency, which does not affect the
+	// result.
+	ParallelFor func(n int, do func(i int))
+	// BaseStudy, if not nil, is a study of the same scenario with other failure rates, whose sample
+	// incidents are reused.
+	BaseStudy *Study
+	// Progress, if not nil, is called with the number of incidents simulated so far.
+	Progress func(description string, done, total int)
 }
 
-// A Study is what the random faults of a scenario cost in its duration: kinds of incidents, each with
-// how often it comes and what some of them have cost.
+// A Study estimates the impact of a scenario's random faults over its duration. It consists of
+// incident classes, each with a frequency and the impacts of some sample incidents.
 type Study struct {
 	Options
-	setup   setup
-	table   table
-	latency *stats.Sketch // of writes while nothing is broken, in ns; nil: not asked for
-	kinds   []kind
-	singles int // how many of the kinds are one failure, of some brokers
-	sets    int // different replica sets
+	setup            setup
+	table            metricTable
+	produceLatency   *stats.Sketch // fault-free, in ns; nil if not sampled
+	classes          []incidentClass
+	singleClassCount int // the first singleClassCount classes are single failures
+	replicaSetCount  int // number of distinct replica sets
 }
 
-// A kind of incident.
-type kind struct {
-	what     string
-	often    float64 // in a run, on average
-	human    bool
-	sure     bool       // what it costs of acknowledged records is nothing, whatever the runs show
-	certain  bool       // it always loses some
-	rough    float64    // half the 95 % interval of how often it comes, as a share of it
-	doubt    string     // in words, of how often it comes
-	of       []int      // the random faults that it is made of
-	examples []incident // the simulated ones; none where all that it can cost does not matter
-	ceiling  float64    // then the most records that one can cost, on average
+// An incidentClass is a group of similar incidents, with their frequency and some simulated
+// samples.
+type incidentClass struct {
+	name             string
+	frequency        float64 // expected number of incidents per run
+	isHumanError     bool
+	cannotLoseAcked  bool       // provably loses no acknowledged records, whatever the samples show
+	alwaysLosesAcked bool       // every incident loses acknowledged records
+	frequencyError   float64    // relative half-width of the 95 % interval of frequency
+	frequencyWarning string     // why frequency may be unreliable, or empty
+	faultIndexes     []int      // indexes into Spec.Faults
+	samples          []incident // simulated incidents; empty if the class is negligible
+	maxLoss          float64    // mean upper bound on records lost per incident, used without samples
 }
 
-// An incident is faults that meet, and what they cost.
+// An incident is a set of overlapping faults and their measured impact.
 type incident struct {
-	faults []scenario.Fault
-	number int           // of the run, which says where partitions stand
-	fine   bool          // its price is of the Fine market
-	extra  time.Duration // added to its run, for brokers that take long to catch up
-	counted
+	faults          []scenario.Fault
+	replication     int           // run number, which selects the partition placement
+	usesFineSampler bool          // sampled with Options.FineSampler
+	extraRunTime    time.Duration // extends the run for brokers that take long to catch up
+	incidentImpact
 }
 
-// New simulates what the faults of a scenario cost.
+// New simulates the random faults of a scenario and returns the resulting Study.
 func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, error) {
-	s := &Study{Options: options, setup: setup{spec: spec, period: periodOf(spec), keyed: new(workload.Shares)}}
-	s.setup.findPeaks()
+	s := &Study{Options: options, setup: setup{spec: spec, period: loadPeriod(spec), keyShares: new(workload.PartitionShareCache)}}
+	s.setup.computePeakRates()
 	for i := range spec.Faults {
-		s.setup.units = append(s.setup.units, spec.Units(&spec.Faults[i]))
+		s.setup.failureUnits = append(s.setup.failureUnits, spec.FailureUnits(&spec.Faults[i]))
 	}
-	s.setup.placements = make([][][]int, Finely*options.Incidents)
+	s.setup.placements = make([][][]int, FineSampleFactor*options.SamplesPerClass)
 	for i := range s.setup.placements {
 		s.setup.placements[i] = s.setup.placement(i)
 	}
-	if err := s.simulateQuiet(ctx); err != nil {
+	if err := s.simulateBaseline(ctx); err != nil {
 		return nil, err
 	}
-	if s.Like == nil {
-		if err := s.findLatency(ctx); err != nil {
+	if s.BaseStudy == nil {
+		if err := s.sampleProduceLatency(ctx); err != nil {
 			return nil, err
 		}
 	}
-	for _, add := range []func(context.Context) error{s.addSingles, s.addPairs, s.addWhole, s.sharpen} {
+	for _, add := range []func(context.Context) error{s.addSingleFailures, s.addDoubleFailures, s.addTotalLosses, s.resampleUncertainClasses} {
 		if err := add(ctx); err != nil {
 			return nil, err
 		}
@@ -92,98 +96,102 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	return s, nil
 }
 
-// price simulates incidents.
-func (s *Study) price(ctx context.Context, what string, incidents []incident) error {
+// simulateIncidents measures the impact of each incident, in parallel.
+func (s *Study) simulateIncidents(ctx context.Context, description string, incidents []incident) error {
 	errs := make([]error, len(incidents))
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	tell := s.counter(what, len(incidents))
-	s.Each(len(incidents), func(i int) {
-		if errs[i] = s.count(ctx, &incidents[i]); errs[i] != nil {
-			stop()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	reportDone := s.progressCounter(description, len(incidents))
+	s.ParallelFor(len(incidents), func(i int) {
+		if errs[i] = s.measureImpact(ctx, &incidents[i]); errs[i] != nil {
+			cancel()
 			return
 		}
-		tell()
+		reportDone()
 	})
-	return first(errs)
+	return firstRealError(errs)
 }
 
 const (
-	// few is how many incidents of a kind are simulated that takes many prices, to begin with.
-	few = 4
-	// matters is the share of all that is lost from which on a kind is simulated at all, and vague that
-	// by which it may be wrong.
-	matters, vague = 0.03, 0.15
+	// initialSampleCount is how many incidents are simulated at first for a class that is expensive
+	// to sample.
+	initialSampleCount = 4
+	// A class is simulated only if it may cause more than negligibleLossShare of all losses. It
+	// gets more samples while its error exceeds toleratedErrorShare of all losses.
+	negligibleLossShare, toleratedErrorShare = 0.03, 0.15
 )
 
-// refine simulates incidents of a kind and adds it: none where they cannot matter, else few, and then
-// more while they may.
-func (s *Study) refine(ctx context.Context, k *kind, choose func(n int) []incident) error {
-	at := len(s.kinds)
-	s.kinds = append(s.kinds, kind{})
-	if s.Like != nil {
-		if i := slices.IndexFunc(s.Like.kinds, func(o kind) bool { return o.what == k.what }); i >= 0 {
-			k.examples, k.ceiling = s.Like.kinds[i].examples, s.Like.kinds[i].ceiling
-			s.kinds[at] = *k
+// addClassAdaptively adds a class to the study. It simulates no incidents if the class is
+// negligible. Otherwise it starts with initialSampleCount and doubles the number while the
+// uncertainty is too large.
+func (s *Study) addClassAdaptively(ctx context.Context, k *incidentClass, drawIncidents func(n int) []incident) error {
+	at := len(s.classes)
+	s.classes = append(s.classes, incidentClass{})
+	if s.BaseStudy != nil {
+		if i := slices.IndexFunc(s.BaseStudy.classes, func(o incidentClass) bool { return o.name == k.name }); i >= 0 {
+			k.samples, k.maxLoss = s.BaseStudy.classes[i].samples, s.BaseStudy.classes[i].maxLoss
+			s.classes[at] = *k
 			return nil
 		}
 	}
-	first := choose(few)
+	first := drawIncidents(initialSampleCount)
 	for i := range first {
-		k.ceiling += s.ceiling(&first[i]) / float64(len(first))
+		k.maxLoss += s.maxLossOf(&first[i]) / float64(len(first))
 	}
-	if s.kinds[at] = *k; !s.weighs(k, matters) {
+	if s.classes[at] = *k; !s.isUncertaintyAbove(k, negligibleLossShare) {
 		return nil
 	}
-	for n := few; ; n = min(2*n, s.Incidents) {
-		k.examples = choose(n)
-		if err := s.price(ctx, k.what, k.examples); err != nil {
+	for n := initialSampleCount; ; n = min(2*n, s.SamplesPerClass) {
+		k.samples = drawIncidents(n)
+		if err := s.simulateIncidents(ctx, k.name, k.samples); err != nil {
 			return err
 		}
-		s.kinds[at] = *k
-		if n >= s.Incidents || !s.weighs(k, vague) {
+		s.classes[at] = *k
+		if n >= s.SamplesPerClass || !s.isUncertaintyAbove(k, toleratedErrorShare) {
 			return nil
 		}
 	}
 }
 
-// unasked is a share of all records that nobody asks about: ten nines are enough.
-const unasked = 1e-10
+// negligibleRecordShare is the fraction of all records below which a loss is ignored; ten nines of
+// durability are enough.
+const negligibleRecordShare = 1e-10
 
-// weighs says whether what is not known of a kind is more than a share of all that is lost, and than
-// anybody asks about, which is a record at least.
-func (s *Study) weighs(k *kind, share float64) bool {
-	least := max(1, unasked*s.table.quietOf(generated))
-	for _, q := range []quantity{s.table.column(s.table.at(lostAcked)), s.table.allLost("")} {
-		e := s.costs(k, q)
-		unknown := max(e.high-e.mean, e.mean-e.low)
-		if len(k.examples) == few { // that are alike by chance say nothing of how far others are off
-			unknown = max(unknown, e.mean)
+// isUncertaintyAbove reports whether the uncertainty in the losses of a class exceeds the given
+// share of all losses. It must also exceed negligibleRecordShare of all records, and one record.
+func (s *Study) isUncertaintyAbove(k *incidentClass, share float64) bool {
+	threshold := max(1, negligibleRecordShare*s.table.baselineOf(metricGenerated))
+	for _, q := range []quantity{s.table.columnQuantity(s.table.indexOf(metricLostAcked)), s.table.totalLostQuantity("")} {
+		e := s.impactPerIncident(k, q)
+		uncertainty := max(e.high-e.mean, e.mean-e.low)
+		if len(k.samples) == initialSampleCount { // a few samples may agree by chance and hide the true spread
+			uncertainty = max(uncertainty, e.mean)
 		}
-		if k.often*unknown > max(least, share*s.expected(q).mean) {
+		if k.frequency*uncertainty > max(threshold, share*s.expectedPerRun(q).mean) {
 			return true
 		}
 	}
 	return false
 }
 
-// ceiling is how many records are at stake where an incident takes all copies of partitions: what came
-// for them until the last one was back, and what they had kept that nobody reads.
-func (s *Study) ceiling(x *incident) float64 {
-	if len(x.faults) == 0 { // a failure that hit nobody
+// maxLossOf returns how many records are at risk in the partitions that lose all replicas in an
+// incident: those produced until the last replica returns, plus the retained records that no group
+// consumes.
+func (s *Study) maxLossOf(x *incident) float64 {
+	if len(x.faults) == 0 { // the failure affected no broker
 		return 0
 	}
-	hit, from, to := make(map[int]bool), x.faults[0].At, time.Duration(0)
+	affected, from, to := make(map[int]bool), x.faults[0].At, time.Duration(0)
 	for i := range x.faults {
 		f := &x.faults[i]
 		brokers := s.setup.brokersOf(&f.Target)
 		if f.Target.Kind == scenario.TargetLeaderOf || f.Target.Kind == scenario.TargetFollowerOf {
-			brokers = s.setup.placements[x.number][s.setup.partition(&f.Target)]
+			brokers = s.setup.placements[x.replication][s.setup.partitionIndex(&f.Target)]
 		}
 		for _, b := range brokers {
-			hit[b] = true
+			affected[b] = true
 		}
 		to = max(to, f.At+f.Duration)
 	}
-	return s.setup.loadOf(x.number, func(replicas []int) bool { return shared(replicas, hit) == len(replicas) }) * (to - from + s.setup.unread()).Seconds()
+	return s.setup.peakRateOf(x.replication, func(replicas []int) bool { return countReplicasOn(replicas, affected) == len(replicas) }) * (to - from + s.setup.unconsumedLogAge()).Seconds()
 }

@@ -9,30 +9,30 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestIntervalsOfSumsCover: two kinds of incidents, of which one costs a gamma-like amount each time and
-// the other one something in one of four cases. 93 to 99 % of 1,000 intervals hold the true sum; with 95 %
-// of them the standard error is 0.7 %.
-func TestIntervalsOfSumsCover(t *testing.T) {
+// TestSumIntervalCoverage uses two incident classes: one always has a gamma-distributed impact, and
+// the other has an impact in one case out of four. Of 1,000 intervals, 92 to 99 % must contain the
+// true sum; at 95 % coverage the standard error is 0.7 %.
+func TestSumIntervalCoverage(t *testing.T) {
 	t.Parallel()
-	const often, seldom, examples = 40, 3, 24
-	truth, covered := often*10.0+seldom*0.25*100, 0
+	const commonFrequency, rareFrequency, sampleCount = 40, 3, 24
+	trueSum, covered := commonFrequency*10.0+rareFrequency*0.25*100, 0
 	for seed := range uint64(1000) {
 		draws := rng.New(seed, "costs", "test")
-		usual, rare := make([]float64, examples), make([]float64, examples)
-		for i := range examples {
-			usual[i] = 5 * (draws.Exp() + draws.Exp())
+		common, rare := make([]float64, sampleCount), make([]float64, sampleCount)
+		for i := range sampleCount {
+			common[i] = 5 * (draws.Exp() + draws.Exp())
 			if draws.Bernoulli(0.25) {
 				rare[i] = 100
 			}
 		}
-		kinds := []kind{{what: "usual", often: often}, {what: "rare", often: seldom}}
-		e := sum(0, kinds, func(k *kind) estimate {
-			if k.what == "usual" {
-				return meanOf(usual, examples, 1)
+		classes := []incidentClass{{name: "usual", frequency: commonFrequency}, {name: "rare", frequency: rareFrequency}}
+		e := sumOverClasses(0, classes, func(k *incidentClass) estimate {
+			if k.name == "usual" {
+				return estimateMean(common, sampleCount, 1)
 			}
-			return meanOf(rare, examples, 1)
+			return estimateMean(rare, sampleCount, 1)
 		})
-		if e.low <= truth && truth <= e.high {
+		if e.low <= trueSum && trueSum <= e.high {
 			covered++
 		}
 	}
@@ -41,13 +41,12 @@ func TestIntervalsOfSumsCover(t *testing.T) {
 	}
 }
 
-// TestChosenStandForAll: systematic sampling takes each thing as often as its weight says.
-func TestChosenStandForAll(t *testing.T) {
+func TestSystematicSampleFollowsWeights(t *testing.T) {
 	t.Parallel()
-	things := []int{0, 1, 2, 3}
-	taken := make([]int, len(things))
+	items := []int{0, 1, 2, 3}
+	taken := make([]int, len(items))
 	for seed := range uint64(500) {
-		chosen := choose(things, func(i *int) float64 { return float64(*i) }, 5, seed)
+		chosen := systematicSample(items, func(i *int) float64 { return float64(*i) }, 5, seed)
 		if len(chosen) != 5 {
 			t.Fatalf("%d chosen, want 5", len(chosen))
 		}
@@ -56,16 +55,16 @@ func TestChosenStandForAll(t *testing.T) {
 		}
 	}
 	for i, n := range taken {
-		// Of 2,500 a sixth for each unit of weight, and one more or less each time.
+		// Each unit of weight gets a sixth of the 2,500 picks, give or take one pick per sample.
 		if want := 2500 * i / 6; math.Abs(float64(n-want)) > 60 {
 			t.Errorf("thing %d was taken %d times, want about %d", i, n, want)
 		}
 	}
 }
 
-// TestTimesAwayKeepTheirMean: the few times that stand for a law have its mean, within what is cut off
-// a long tail.
-func TestTimesAwayKeepTheirMean(t *testing.T) {
+// TestDowntimeStrataPreserveMean checks that the downtimes which represent a distribution have its
+// mean, apart from the truncated part of a long tail.
+func TestDowntimeStrataPreserveMean(t *testing.T) {
 	t.Parallel()
 	for _, d := range []scenario.RandomDuration{
 		{Distribution: scenario.FixedTime, Mean: time.Hour},
@@ -73,10 +72,10 @@ func TestTimesAwayKeepTheirMean(t *testing.T) {
 		{Distribution: scenario.LognormalTime, Median: 10 * time.Minute, P99: 2 * time.Hour},
 	} {
 		sum := time.Duration(0)
-		for n := range parts {
-			sum += away(&d, n)
+		for n := range downtimeStrata {
+			sum += stratumDowntime(&d, n)
 		}
-		if got, want := float64(sum)/parts, d.MeanAway(); math.Abs(got/want-1) > 0.05 {
+		if got, want := float64(sum)/downtimeStrata, d.MeanDowntime(); math.Abs(got/want-1) > 0.05 {
 			t.Errorf("%+v: %v on average, want %v", d, time.Duration(got), time.Duration(want))
 		}
 	}

@@ -13,98 +13,104 @@ import (
 )
 
 const (
-	// before is how long a run goes before the first incident comes, so that groups are at work.
-	before = 30 * time.Minute
-	// after is how long it goes on behind the last one, so that readers catch up.
-	after = 2 * time.Hour
-	// longestCatchUp is after how long a run is no longer extended for brokers that have not caught up.
-	longestCatchUp = 7 * 24 * time.Hour
+	// windowWarmup is how long a window runs before the first fault, so that consumer groups are
+	// running.
+	windowWarmup = 30 * time.Minute
+	// windowCooldown is how long a window runs after the last fault ends, so that consumers can
+	// catch up.
+	windowCooldown = 2 * time.Hour
+	// maxCatchUpTime limits how far a window is extended for brokers that have not caught up.
+	maxCatchUpTime = 7 * 24 * time.Hour
 )
 
-// A counted is what a run has cost beyond a quiet one, and when its brokers lacked what others had.
-type counted struct {
-	cost    counts
-	outages []flow.Outage
-	spared  bool // each partition kept a copy that nothing had hit
-	stake
+// An incidentImpact holds the impact of an incident relative to a fault-free run, and the periods
+// in which its brokers were down or out of sync.
+type incidentImpact struct {
+	impact                  metricValues
+	outages                 []flow.Outage
+	leavesReplicaUnaffected bool // every partition kept an unaffected replica
+	exposure
 }
 
-// run counts a replication of some hours with these faults and no others.
-func (s *Study) run(ctx context.Context, market *impact.Market, faults []scenario.Fault, lasts time.Duration, number int) (flow.Count, counts, error) {
-	c, err := s.window(faults, lasts).NewRunner(market).Count(ctx, number)
+// runWindow simulates one replication of some hours with only the given faults, and returns its
+// counts.
+func (s *Study) runWindow(ctx context.Context, sampler *impact.Sampler, faults []scenario.Fault, duration time.Duration, number int) (flow.Summary, metricValues, error) {
+	c, err := s.windowModel(faults, duration).NewRunner(sampler).Summarize(ctx, number)
 	if err != nil {
 		return c, nil, err
 	}
-	return c, s.table.read(c.Sheet.Observations()), nil
+	return c, s.table.valuesOf(c.Sheet.Observations()), nil
 }
 
-// window is some hours of the scenario with these faults.
-func (s *Study) window(faults []scenario.Fault, lasts time.Duration) *flow.Plane {
+// windowModel returns a flow model of the scenario with the given faults and duration.
+func (s *Study) windowModel(faults []scenario.Fault, duration time.Duration) *flow.Model {
 	spec := *s.setup.spec
-	spec.Faults, spec.Duration, spec.Warmup = faults, lasts, 0
-	return flow.Sharing(&spec, s.setup.keyed).After(s.setup.kept(), s.setup.spec.Duration)
+	spec.Faults, spec.Duration, spec.Warmup = faults, duration, 0
+	return flow.NewWithKeyShares(&spec, s.setup.keyShares).WithHistory(s.setup.logAge(), s.setup.spec.Duration)
 }
 
-// lasts is how long a run with an incident is.
-func (x *incident) lasts() time.Duration {
-	ends := time.Duration(0)
+// windowDuration returns how long the flow model runs for the incident.
+func (x *incident) windowDuration() time.Duration {
+	end := time.Duration(0)
 	for i := range x.faults {
-		ends = max(ends, x.faults[i].At+x.faults[i].Duration)
+		end = max(end, x.faults[i].At+x.faults[i].Duration)
 	}
-	return (ends + after + x.extra).Round(time.Hour)
+	return (end + windowCooldown + x.extraRunTime).Round(time.Hour)
 }
 
-// market is where an incident's prices are bought.
-func (s *Study) market(x *incident) *impact.Market {
+// samplerFor returns the sampler that provides the impact of x.
+func (s *Study) samplerFor(x *incident) *impact.Sampler {
 	switch {
 	case len(x.faults) > 1:
-		return s.Rare
-	case x.fine:
-		return s.Fine
+		return s.MultiFaultSampler
+	case x.usesFineSampler:
+		return s.FineSampler
 	}
-	return s.Market
+	return s.Sampler
 }
 
-// count finds what an incident costs beyond a quiet time of the same length.
-func (s *Study) count(ctx context.Context, x *incident) error {
+// measureImpact simulates an incident and stores its impact relative to a fault-free window of the
+// same length.
+func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	if len(x.faults) == 0 {
-		x.cost, x.spared = make(counts, len(s.table.columns)), true
+		x.impact, x.leavesReplicaUnaffected = make(metricValues, len(s.table.columns)), true
 		return nil
 	}
-	s.extend(ctx, x)
-	lasts := x.lasts()
-	c, cost, err := s.run(ctx, s.market(x), x.faults, lasts, x.number)
+	s.extendForCatchUp(ctx, x)
+	duration := x.windowDuration()
+	c, values, err := s.runWindow(ctx, s.samplerFor(x), x.faults, duration, x.replication)
 	if err != nil {
 		return err
 	}
 	for i := range c.Outages {
-		c.Outages[i].To = min(c.Outages[i].To, sim.Time(lasts))
+		c.Outages[i].To = min(c.Outages[i].To, sim.Time(duration))
 	}
-	_, usual, err := s.run(ctx, s.Market, nil, lasts, x.number)
+	_, baseline, err := s.runWindow(ctx, s.Sampler, nil, duration, x.replication)
 	if err != nil {
 		return err
 	}
-	x.cost, x.outages = s.table.beyond(cost, usual), c.Outages
-	x.spared, x.stake = s.setup.spares(x), s.setup.stakeOf(x)
+	x.impact, x.outages = s.table.subtractBaseline(values, baseline), c.Outages
+	x.leavesReplicaUnaffected, x.exposure = s.setup.leavesReplicaUnaffected(x), s.setup.exposureOf(x)
 	return nil
 }
 
-// extend makes an incident's run long enough for its brokers to recover and catch up.
-func (s *Study) extend(ctx context.Context, x *incident) {
-	inSync := func(lasts time.Duration) (at sim.Time) {
-		for _, o := range s.window(x.faults, lasts).Outages(ctx, x.number) {
+// extendForCatchUp makes an incident's window long enough for its brokers to recover and catch up.
+func (s *Study) extendForCatchUp(ctx context.Context, x *incident) {
+	inSyncAt := func(duration time.Duration) (at sim.Time) {
+		for _, o := range s.windowModel(x.faults, duration).Outages(ctx, x.replication) {
 			at = max(at, o.To)
 		}
 		return at
 	}
-	x.extra = 0
-	if lasts := x.lasts(); inSync(lasts) > sim.Time(lasts) {
-		x.extra = min(inSync(lasts+longestCatchUp).Sub(0)-lasts, longestCatchUp-after) + after
+	x.extraRunTime = 0
+	if duration := x.windowDuration(); inSyncAt(duration) > sim.Time(duration) {
+		x.extraRunTime = min(inSyncAt(duration+maxCatchUpTime).Sub(0)-duration, maxCatchUpTime-windowCooldown) + windowCooldown
 	}
 }
 
-// counter tells how many of some incidents are counted.
-func (s *Study) counter(what string, total int) func() {
+// progressCounter returns a function that reports one more finished incident. The function is safe
+// for concurrent use.
+func (s *Study) progressCounter(description string, total int) func() {
 	var lock sync.Mutex
 	done := 0
 	return func() {
@@ -112,13 +118,14 @@ func (s *Study) counter(what string, total int) func() {
 		defer lock.Unlock()
 		done++
 		if s.Progress != nil {
-			s.Progress(what, done, total)
+			s.Progress(description, done, total)
 		}
 	}
 }
 
-// first is the first error that is not for another one's sake.
-func first(errs []error) error {
+// firstRealError returns the first error that is not a cancellation, or a cancellation if there is
+// no other error.
+func firstRealError(errs []error) error {
 	var found error
 	for _, err := range errs {
 		if err != nil && (found == nil || errors.Is(found, context.Canceled)) {
@@ -128,5 +135,4 @@ func first(errs []error) error {
 	return found
 }
 
-// lasting is how long an outage was.
-func lasting(o flow.Outage) time.Duration { return o.To.Sub(o.From) }
+func outageDuration(o flow.Outage) time.Duration { return o.To.Sub(o.From) }

@@ -19,10 +19,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func mustParse(tb testing.TB, text string, set ...string) *scenario.Spec {
+func mustParse(tb testing.TB, text string, flags ...string) *scenario.Spec {
 	tb.Helper()
 	var changes []scenario.Override
-	for _, s := range set {
+	for _, s := range flags {
 		change, err := parse.ParseOverride(s)
 		if err != nil {
 			tb.Fatal(err)
@@ -36,60 +36,63 @@ func mustParse(tb testing.TB, text string, set ...string) *scenario.Spec {
 	return spec
 }
 
-// judged is the result of a scenario, and who can run it again.
-func judged(tb testing.TB, spec *scenario.Spec) (*result.Set, *advice.Lab) {
+// simulateAndEvaluate simulates a scenario and evaluates its objectives. It returns the result and
+// a Rerunner for it.
+func simulateAndEvaluate(tb testing.TB, spec *scenario.Spec) (*result.Set, *advice.Rerunner) {
 	tb.Helper()
-	return judgedBy(tb, spec, models.Options{Workers: 2, Stock: new(models.Stock)})
+	return simulateAndEvaluateWith(tb, spec, models.Options{Workers: 2, Cache: new(models.Cache)})
 }
 
-func judgedBy(tb testing.TB, spec *scenario.Spec, options models.Options) (*result.Set, *advice.Lab) {
+func simulateAndEvaluateWith(tb testing.TB, spec *scenario.Spec, options models.Options) (*result.Set, *advice.Rerunner) {
 	tb.Helper()
 	set, err := models.Simulate(tb.Context(), spec, options)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	objectives.Judge(set, spec)
-	return set, &advice.Lab{
-		Look: func(ctx context.Context, n int) (*eventlog.Story, error) {
-			told, _, err := models.Follow(ctx, spec, options, n)
+	objectives.Evaluate(set, spec)
+	return set, &advice.Rerunner{
+		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
+			events, _, err := models.RecordEvents(ctx, spec, options, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 			}
-			return told, err
+			return events, err
 		},
-		Follow: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Story, error) {
-			told, _, err := models.Follow(ctx, changed, options, n)
-			return told, err
+		ReplayChanged: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Log, error) {
+			events, _, err := models.RecordEvents(ctx, changed, options, n)
+			return events, err
 		},
-		Again: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
+		Rerun: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 			if full {
-				return models.Again(ctx, changed, options, n)
+				return models.Rerun(ctx, changed, options, n)
 			}
-			return models.Count(ctx, changed, options, n)
+			return models.RerunCounts(ctx, changed, options, n)
 		},
-		Each: models.OnAllCores,
+		ParallelFor: models.ParallelFor,
 	}
 }
 
-// explained is what a run of a scenario is told to come from.
-func explained(t *testing.T, spec *scenario.Spec) *result.Cause {
+// explainScenario simulates a scenario and returns the root cause of its worst problem, with the
+// fixes.
+func explainScenario(t *testing.T, spec *scenario.Spec) *result.Cause {
 	t.Helper()
-	set, lab := judged(t, spec)
-	if err := lab.Explain(t.Context(), spec, set); err != nil {
+	set, rerunner := simulateAndEvaluate(t, spec)
+	if err := rerunner.Explain(t.Context(), spec, set); err != nil {
 		t.Fatal(err)
 	}
 	return set.Cause
 }
 
-// Each trouble has a reason and a way out that was seen to help: the best that costs no machines first.
-func TestEachTroubleHasAWayOut(t *testing.T) {
-	effort.Slow(t)
+// Each problem gets a root cause and a tested fix. The best fix that needs no additional machines
+// comes first.
+func TestEachProblemGetsRootCauseAndFix(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, scenario string
-		why            string // is in it
-		first          string // what is advised first; it begins so
-		never          string // what would not help by itself
+		wantCause      string // substring of the root cause
+		wantFirstFlag  string // prefix of the first flag of the first fix
+		unwantedFlag   string // a change that does not help on its own
 	}{
 		{
 			"two controllers, one of them down", `scenario: quorum
@@ -239,46 +242,47 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if strings.HasPrefix(c.scenario, "scenario: burst") || strings.HasPrefix(c.scenario, "scenario: disk") {
-				effort.Long(t, "the other troubles, which take a second each")
+				effort.SkipUnlessLong(t, "the other troubles, which take a second each")
 			}
 			t.Parallel()
-			cause := explained(t, mustParse(t, c.scenario))
+			cause := explainScenario(t, mustParse(t, c.scenario))
 			if cause == nil {
 				t.Fatal("nothing is told of what went wrong")
 			}
 			t.Logf("%s: %s", cause.Metric, cause.Why)
 			for i := range cause.Cures {
-				t.Logf("%v: %s", cause.Cures[i].Set, cause.Cures[i].Gain)
+				t.Logf("%v: %s", cause.Cures[i].Overrides, cause.Cures[i].Gain)
 			}
-			if !strings.Contains(cause.Why, c.why) {
-				t.Errorf("it is told to come about because %s; want %q in it", cause.Why, c.why)
+			if !strings.Contains(cause.Why, c.wantCause) {
+				t.Errorf("it is told to come about because %s; want %q in it", cause.Why, c.wantCause)
 			}
-			if len(cause.Cures) == 0 || !strings.HasPrefix(cause.Cures[0].Set[0], c.first) {
-				t.Fatalf("advised is %+v; want %s first", cause.Cures, c.first)
+			if len(cause.Cures) == 0 || !strings.HasPrefix(cause.Cures[0].Overrides[0], c.wantFirstFlag) {
+				t.Fatalf("advised is %+v; want %s first", cause.Cures, c.wantFirstFlag)
 			}
-			for _, cure := range cause.Cures {
-				if c.never != "" && cure.Step == 1 && strings.Contains(strings.Join(cure.Set, " "), c.never) {
-					t.Errorf("%s is advised, and helps nobody here", c.never)
+			for _, fix := range cause.Cures {
+				if c.unwantedFlag != "" && fix.Step == 1 && strings.Contains(strings.Join(fix.Overrides, " "), c.unwantedFlag) {
+					t.Errorf("%s is advised, and helps nobody here", c.unwantedFlag)
 				}
 			}
 		})
 	}
 }
 
-// A day takes its times from runs of a few brokers, and nearly all its time. The search takes fewer of them.
-func TestSearchTakesLessThanItsDay(t *testing.T) {
+// The flow model spends nearly all its time on batch runs of a small cluster. The search for fixes
+// needs at most half as many of those runs.
+func TestFixSearchCostsLessThanFlowRun(t *testing.T) {
 	t.Parallel()
-	for _, name := range effort.Choose(nil, []string{"netflix-day"}, []string{"netflix-day", "keystone-day", "critical-data-with-a-standby"}) {
+	for _, name := range effort.ByTestMode(nil, []string{"netflix-day"}, []string{"netflix-day", "keystone-day", "critical-data-with-a-standby"}) {
 		embedded, _ := scenarios.ByName(name)
 		var simulated atomic.Int64
 		spec := mustParse(t, string(embedded.Source))
-		set, lab := judgedBy(t, spec, models.Options{Workers: 2, Stock: new(models.Stock), Prices: func(_ string, done, total int) {
+		set, rerunner := simulateAndEvaluateWith(t, spec, models.Options{Workers: 2, Cache: new(models.Cache), SamplingProgress: func(_ string, done, total int) {
 			if done > 0 || total == 0 {
 				simulated.Add(1)
 			}
 		}})
 		before := simulated.Load()
-		if err := lab.Explain(t.Context(), spec, set); err != nil {
+		if err := rerunner.Explain(t.Context(), spec, set); err != nil {
 			t.Fatal(err)
 		}
 		if more := simulated.Load() - before; more > before/2 {
@@ -287,38 +291,40 @@ func TestSearchTakesLessThanItsDay(t *testing.T) {
 	}
 }
 
-// A change that cannot be simulated is no advice, and others are still tried. The end of the context ends it all.
-func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
-	effort.Slow(t)
+// A change that cannot be simulated is skipped, and the others are still tested. Canceling the
+// context stops the search.
+func TestSearchSkipsChangesThatFailToSimulate(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	embedded, _ := scenarios.ByName("controller-is-leader")
 	spec := mustParse(t, string(embedded.Source), "runs=4", "objectives=[max(produce.stall) < 5 s]")
-	set, lab := judged(t, spec)
-	again := lab.Again
-	lab.Again = func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
+	set, rerunner := simulateAndEvaluate(t, spec)
+	rerun := rerunner.Rerun
+	rerunner.Rerun = func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 		if changed.Clusters[0].Controllers == spec.Clusters[0].Controllers || len(changed.Overrides) > len(spec.Overrides)+1 {
 			return nil, errors.New("a bug")
 		}
-		return again(ctx, changed, n, full)
+		return rerun(ctx, changed, n, full)
 	}
-	if err := lab.Explain(t.Context(), spec, set); err != nil {
+	if err := rerunner.Explain(t.Context(), spec, set); err != nil {
 		t.Fatal(err)
 	}
-	if cures := set.Cause.Cures; len(cures) != 1 || cures[0].Set[0] != "cluster.controllers=3" {
-		t.Errorf("advised is %+v; want three controllers, the only change that can be simulated", cures)
+	if fixes := set.Cause.Cures; len(fixes) != 1 || fixes[0].Overrides[0] != "cluster.controllers=3" {
+		t.Errorf("advised is %+v; want three controllers, the only change that can be simulated", fixes)
 	}
-	ended, end := context.WithCancel(t.Context())
-	lab.Again = func(context.Context, *scenario.Spec, int, bool) (*result.Set, error) {
-		end()
-		return nil, ended.Err()
+	cancelCtx, cancel := context.WithCancel(t.Context())
+	rerunner.Rerun = func(context.Context, *scenario.Spec, int, bool) (*result.Set, error) {
+		cancel()
+		return nil, cancelCtx.Err()
 	}
-	if err := lab.Explain(ended, spec, set); !errors.Is(err, context.Canceled) {
+	if err := rerunner.Explain(cancelCtx, spec, set); !errors.Is(err, context.Canceled) {
 		t.Errorf("the context has ended, and the error is %v", err)
 	}
 }
 
-// BenchmarkSearch times the search for advice beside the runs that it explains.
-func BenchmarkSearch(b *testing.B) {
+// BenchmarkFixSearch measures the time of the search for fixes, absolute and relative to the runs
+// that it explains.
+func BenchmarkFixSearch(b *testing.B) {
 	for _, name := range []string{"frozen-leader", "leader-crash-acks-1", "consumer-crash-cooperative", "netflix-day"} {
 		b.Run(name, func(b *testing.B) {
 			embedded, _ := scenarios.ByName(name)
@@ -326,9 +332,9 @@ func BenchmarkSearch(b *testing.B) {
 			var runs, search time.Duration
 			for b.Loop() {
 				began := time.Now()
-				set, lab := judged(b, spec)
+				set, rerunner := simulateAndEvaluate(b, spec)
 				ran := time.Now()
-				if err := lab.Explain(b.Context(), spec, set); err != nil {
+				if err := rerunner.Explain(b.Context(), spec, set); err != nil {
 					b.Fatal(err)
 				}
 				runs, search = runs+ran.Sub(began), search+time.Since(ran)

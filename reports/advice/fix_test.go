@@ -14,18 +14,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// causeWith simulates a scenario and returns its result, with the cause and the fixes.
-func causeWith(t *testing.T, spec *scenario.Spec, options models.Options) *result.Set {
+// simulateAndExplain simulates a scenario and returns its result, with the cause and the fixes.
+func simulateAndExplain(t *testing.T, spec *scenario.Spec, options models.Options) *result.Set {
 	t.Helper()
-	set, lab := judgedBy(t, spec, options)
-	if err := lab.Explain(t.Context(), spec, set); err != nil {
+	set, rerunner := simulateAndEvaluateWith(t, spec, options)
+	if err := rerunner.Explain(t.Context(), spec, set); err != nil {
 		t.Fatal(err)
 	}
 	return set
 }
 
-// summaryOf returns the terminal report of a result on one line, after a round trip through JSON.
-func summaryOf(t *testing.T, set *result.Set) string {
+// renderSummary returns the terminal report of a result on one line, after a round trip through JSON.
+func renderSummary(t *testing.T, set *result.Set) string {
 	t.Helper()
 	var stored, text bytes.Buffer
 	if err := set.WriteJSON(&stored); err != nil {
@@ -35,46 +35,46 @@ func summaryOf(t *testing.T, set *result.Set) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := render.Terminal(&text, read, render.TerminalOptions{Width: 100}); err != nil {
+	if err := render.WriteTerminal(&text, read, render.TerminalOptions{Width: 100}); err != nil {
 		t.Fatal(err)
 	}
 	t.Log(text.String())
 	return strings.Join(strings.Fields(text.String()), " ")
 }
 
-// fixesOf returns the fixes for a scenario and its summary. It checks that each figure is exactly what
+// findAndVerifyFixes returns the fixes for a scenario and its summary. It checks that each figure is exactly what
 // the fix's flags produce with the same seed, if the fix was tested in all runs or proven.
-func fixesOf(t *testing.T, text, plane string, flags ...string) ([]result.Cure, string) {
+func findAndVerifyFixes(t *testing.T, text, model string, flags ...string) ([]result.Fix, string) {
 	t.Helper()
-	options := models.Options{Plane: plane, Workers: 2, Stock: new(models.Stock)}
-	set := causeWith(t, mustParse(t, text, flags...), options)
-	summary := summaryOf(t, set)
+	options := models.Options{Plane: model, Workers: 2, Cache: new(models.Cache)}
+	set := simulateAndExplain(t, mustParse(t, text, flags...), options)
+	summary := renderSummary(t, set)
 	if set.Cause == nil || len(set.Cause.Cures) == 0 {
 		t.Fatal("no fix is offered")
 	}
-	for _, cure := range set.Cause.Cures {
-		if e := cure.Effect; e.Runs == set.Replications || e.Proven {
-			changed, err := models.Simulate(t.Context(), mustParse(t, text, slices.Concat(flags, cure.Set)...), options)
+	for _, fix := range set.Cause.Cures {
+		if e := fix.Effect; e.Runs == set.Replications || e.Proven {
+			changed, err := models.Simulate(t.Context(), mustParse(t, text, slices.Concat(flags, fix.Overrides)...), options)
 			if err != nil {
 				t.Fatal(err)
 			}
-			const rounding = 1e-9
-			if got := figureOf(t, changed, e); got < float64(e.After)*(1-rounding) || got > float64(e.After)*(1+rounding) {
-				t.Errorf("%v gives %s = %g, but the fix says %g", cure.Set, e.Metric, got, e.After)
+			const tolerance = 1e-9
+			if got := actualValue(t, changed, e); got < float64(e.After)*(1-tolerance) || got > float64(e.After)*(1+tolerance) {
+				t.Errorf("%v gives %s = %g, but the fix says %g", fix.Overrides, e.Metric, got, e.After)
 			}
 		}
 	}
 	return set.Cause.Cures, summary
 }
 
-func wantFlags(t *testing.T, cure *result.Cure, flags ...string) {
+func checkFlags(t *testing.T, fix *result.Fix, flags ...string) {
 	t.Helper()
-	if got := slices.Sorted(slices.Values(cure.Set)); !slices.Equal(got, slices.Sorted(slices.Values(flags))) {
-		t.Errorf("step %d has the flags %v, want %v", cure.Step, cure.Set, flags)
+	if got := slices.Sorted(slices.Values(fix.Overrides)); !slices.Equal(got, slices.Sorted(slices.Values(flags))) {
+		t.Errorf("step %d has the flags %v, want %v", fix.Step, fix.Overrides, flags)
 	}
 }
 
-func wantWords(t *testing.T, summary string, phrases ...string) {
+func checkSummaryContains(t *testing.T, summary string, phrases ...string) {
 	t.Helper()
 	for _, phrase := range phrases {
 		if !strings.Contains(summary, phrase) {
@@ -84,19 +84,19 @@ func wantWords(t *testing.T, summary string, phrases ...string) {
 }
 
 func TestFixCoversBothProducersInTheFlowModel(t *testing.T) {
-	effort.Long(t, "TestFixCoversAllProducersThatShareTheCause")
+	effort.SkipUnlessLong(t, "TestFixCoversAllProducersThatShareTheCause")
 	t.Parallel()
 	text, err := os.ReadFile("testdata/two-producers.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	cures, summary := fixesOf(t, string(text), "auto")
-	wantFlags(t, &cures[0], "producers.web.config.acks=all", "producers.logs.config.acks=all",
+	fixes, summary := findAndVerifyFixes(t, string(text), "auto")
+	checkFlags(t, &fixes[0], "producers.web.config.acks=all", "producers.logs.config.acks=all",
 		"topics.b.replication_factor=3", "topics.b.config.min.insync.replicas=2")
-	wantWords(t, summary, "in topics ", "(topics ", "no acknowledged records are lost")
+	checkSummaryContains(t, summary, "in topics ", "(topics ", "no acknowledged records are lost")
 }
 
-const pausedLeader = `scenario: paused
+const pausedLeaderScenario = `scenario: paused
 duration: 20 s
 runs: 3
 cluster: {brokers: 3, racks: 3, config: {offsets.topic.num.partitions: 1}}
@@ -112,14 +112,14 @@ faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 14 s}]
 `
 
 func TestFixCoversAllProducersThatShareTheCause(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
-	for _, plane := range []string{"batch", "flow"} {
-		t.Run(plane, func(t *testing.T) {
+	for _, model := range []string{"batch", "flow"} {
+		t.Run(model, func(t *testing.T) {
 			t.Parallel()
-			cures, summary := fixesOf(t, pausedLeader, plane)
-			wantFlags(t, &cures[0], "producers.web-*.config.acks=all", "producers.logs.config.acks=all")
-			wantWords(t, summary, "in topics a and b", "(topics a and b)", "no acknowledged records are lost", "proven")
+			fixes, summary := findAndVerifyFixes(t, pausedLeaderScenario, model)
+			checkFlags(t, &fixes[0], "producers.web-*.config.acks=all", "producers.logs.config.acks=all")
+			checkSummaryContains(t, summary, "in topics a and b", "(topics a and b)", "no acknowledged records are lost", "proven")
 		})
 	}
 }
@@ -127,25 +127,25 @@ func TestFixCoversAllProducersThatShareTheCause(t *testing.T) {
 // A loss with another cause is reported, and the next step removes it. No bound covers a full buffer, so
 // that step does not promise that nothing is lost.
 func TestLossWithAnotherCauseIsReportedAndFixedNext(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
-	cures, summary := fixesOf(t, pausedLeader, "batch", "producers.safe.config.buffer.memory=40000", "producers.safe.config.max.block.ms=100")
-	remaining := cures[0].Effect.Remaining
+	fixes, summary := findAndVerifyFixes(t, pausedLeaderScenario, "batch", "producers.safe.config.buffer.memory=40000", "producers.safe.config.max.block.ms=100")
+	remaining := fixes[0].Effect.Remaining
 	if len(remaining) != 1 || remaining[0].Metric != "records.lost.buffer" || !slices.Equal(remaining[0].Topics, []string{"c"}) {
 		t.Errorf("after the first step %+v remains, want the buffer's loss in topic c", remaining)
 	}
-	if len(cures) < 2 || cures[1].Step != 2 || !slices.Equal(cures[1].Set[:len(cures[0].Set)], cures[0].Set) {
-		t.Fatalf("got %+v, want a second step that includes the flags of the first", cures)
+	if len(fixes) < 2 || fixes[1].Step != 2 || !slices.Equal(fixes[1].Overrides[:len(fixes[0].Overrides)], fixes[0].Overrides) {
+		t.Fatalf("got %+v, want a second step that includes the flags of the first", fixes)
 	}
-	if e := cures[1].Effect; e.Before != remaining[0].Mean || e.After >= e.Before || e.Proven || !(e.Interval[1] > 0) {
+	if e := fixes[1].Effect; e.Before != remaining[0].Mean || e.After >= e.Before || e.Proven || !(e.Interval[1] > 0) {
 		t.Errorf("the second step has the effect %+v, want less than %g and an interval above 0", e, remaining[0].Mean)
 	}
-	wantWords(t, summary, "Fix in addition, ")
+	checkSummaryContains(t, summary, "Fix in addition, ")
 }
 
 // Each slow group gets the members that it needs. A group that lags for another reason gets none.
 func TestFixCoversAllGroupsThatShareTheCause(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: groups
 duration: 20 s
@@ -160,20 +160,20 @@ consumers:
   - {group: search, topics: [b], members: 1, processing: {time: 110 ms}}
   - {group: batcher, topics: [b], members: 1, processing: {time: 1 ms}, config: {fetch.min.bytes: 1000000, fetch.max.wait.ms: 2000}}
 `
-	for _, plane := range []string{"batch", "flow"} {
-		t.Run(plane, func(t *testing.T) {
+	for _, model := range []string{"batch", "flow"} {
+		t.Run(model, func(t *testing.T) {
 			t.Parallel()
-			cures, _ := fixesOf(t, text, plane)
-			wantFlags(t, &cures[0], "consumers.billing.members=2", "consumers.search.members=3")
+			fixes, _ := findAndVerifyFixes(t, text, model)
+			checkFlags(t, &fixes[0], "consumers.billing.members=2", "consumers.search.members=3")
 		})
 	}
 }
 
 // The only replica never returns, so a larger buffer would merely hold the records until the run ends.
 func TestHoldingRecordsUntilTheEndIsNoFix(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
-	cures, _ := fixesOf(t, `scenario: held
+	fixes, _ := findAndVerifyFixes(t, `scenario: held
 duration: 20 s
 drain: 10 s
 runs: 2
@@ -182,14 +182,14 @@ topics: [{name: a, partitions: 1, replication_factor: 1}]
 producers: [{name: web, topic: a, rate: 20/s, record_size: 1 KiB, config: {buffer.memory: 250000, max.block.ms: 10}}]
 faults: [{at: 2 s, kind: broker_crash, target: leader of a-0}]
 `, "batch")
-	if first := cures[0].Set[0]; first != "topics.a.replication_factor=2" {
+	if first := fixes[0].Overrides[0]; first != "topics.a.replication_factor=2" {
 		t.Errorf("the first fix is %s, want a second replica", first)
 	}
 }
 
 // With 12 partitions at 10/s each, 6 consumers keep up. With 12 they would lag slightly less.
 func TestFixSuggestsTheFewestConsumersThatKeepUp(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	const text = `scenario: slow
 runs: 2
 cluster: {brokers: 3}
@@ -198,11 +198,11 @@ producers: [{name: web, topic: a, rate: 120/s, record_size: 100 B, keys: {count:
 consumers: [{group: g, topics: [a], members: 2, processing: {time: 40 ms}, config: {max.poll.records: 10}}]
 objectives: [max(lag.time) < 10 s]
 `
-	for plane, duration := range map[string]string{"batch": "60 s", "flow": "1 h"} {
-		t.Run(plane, func(t *testing.T) {
+	for model, duration := range map[string]string{"batch": "60 s", "flow": "1 h"} {
+		t.Run(model, func(t *testing.T) {
 			t.Parallel()
-			cures, _ := fixesOf(t, text+"duration: "+duration, plane)
-			wantFlags(t, &cures[len(cures)-1], "consumers.g.members=6")
+			fixes, _ := findAndVerifyFixes(t, text+"duration: "+duration, model)
+			checkFlags(t, &fixes[len(fixes)-1], "consumers.g.members=6")
 		})
 	}
 }

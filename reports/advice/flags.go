@@ -21,7 +21,7 @@ func withFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
 		changes = append(changes, change)
 	}
 	changed, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{Overrides: changes, ReadFile: parse.ReadFiles(spec.Files)})
-	if len(problems) > 0 || len(changed.Unrunnable()) > 0 {
+	if len(problems) > 0 || len(changed.BlockingProblems()) > 0 {
 		return nil
 	}
 	return changed
@@ -30,29 +30,29 @@ func withFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
 // addsMachines reports whether flags add processes, disk space or replicas.
 func addsMachines(flags []string) bool {
 	return slices.ContainsFunc(flags, func(flag string) bool {
-		path := explain.PathOf(flag)
+		path := explain.FlagPath(flag)
 		key := path[strings.LastIndexByte(path, '.')+1:]
 		return slices.Contains([]string{"brokers", "controllers", "replication_factor", "members", "instances", "max", "min", "disk"}, key)
 	})
 }
 
-// shortened replaces the flags for numbered entries, such as producers.app-1 to producers.app-30, with one
+// collapseNumberedFlags replaces the flags for numbered entries, such as producers.app-1 to producers.app-30, with one
 // flag for producers.app-*, wherever that gives the same scenario.
-func shortened(original, changed *scenario.Spec, flags []string) []string {
+func collapseNumberedFlags(original, changed *scenario.Spec, flags []string) []string {
 	lastNumber := regexp.MustCompile(`^([^=]*\D)\d+([^=\d]*=)`)
 	var patterns []string
-	members := map[string][]string{}
+	flagsByPattern := map[string][]string{}
 	for _, flag := range flags {
 		if pattern := lastNumber.ReplaceAllString(flag, "$1*$2"); pattern != flag {
-			if members[pattern] = append(members[pattern], flag); len(members[pattern]) == 2 {
+			if flagsByPattern[pattern] = append(flagsByPattern[pattern], flag); len(flagsByPattern[pattern]) == 2 {
 				patterns = append(patterns, pattern)
 			}
 		}
 	}
 	for _, pattern := range patterns {
 		shorter := slices.Clone(flags)
-		shorter[slices.Index(shorter, members[pattern][0])] = pattern
-		shorter = slices.DeleteFunc(shorter, func(flag string) bool { return slices.Contains(members[pattern], flag) })
+		shorter[slices.Index(shorter, flagsByPattern[pattern][0])] = pattern
+		shorter = slices.DeleteFunc(shorter, func(flag string) bool { return slices.Contains(flagsByPattern[pattern], flag) })
 		if spec := withFlags(original, shorter); spec != nil && spec.SHA256 == changed.SHA256 {
 			flags = shorter
 		}

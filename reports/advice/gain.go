@@ -4,82 +4,86 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// digits is the number of significant digits in a gain, as in the first lines of a result.
-const digits = 3
+// significantDigits is the precision of the numbers in the description of a gain. It matches the
+// summary of a result.
+const significantDigits = 3
 
-// gainOf describes the effect of a step, to follow the description of the change.
-func gainOf(e *result.Effect) string {
-	if isTime(e.Metric) {
-		return timeGain(e) + " (" + evidence(e, "s") + ")"
+// describeGain describes the effect of a fix. The text follows the description of the change.
+func describeGain(e *result.Effect) string {
+	if isDurationMetric(e.Metric) {
+		return describeTimeGain(e) + " (" + describeEvidence(e, "s") + ")"
 	}
-	noun, outcome := countedAs(e.Metric)
-	before, after := result.Number(rounded(e.Before)), rounded(e.After)
+	noun, outcome := metricNounAndOutcome(e.Metric)
+	before, after := result.FormatNumber(roundFigure(e.Before)), roundFigure(e.After)
 	switch {
 	case e.Proven:
 		return fmt.Sprintf("no %ss are %s, instead of %s per run (proven for these faults)", noun, outcome, before)
 	case after == 0:
-		words := fmt.Sprintf("no %ss were %s in %s, instead of %s per run", noun, outcome, result.Counted(e.Runs, "test run"), before)
+		text := fmt.Sprintf("no %ss were %s in %s, instead of %s per run", noun, outcome, result.Plural(e.Runs, "test run"), before)
 		if high := e.Interval[1]; high.Known() {
-			words += " (95 % interval 0 … " + result.Number(rounded(high)) + ")"
+			text += " (95 % interval 0 … " + result.FormatNumber(roundFigure(high)) + ")"
 		}
-		return words
+		return text
 	case after == 1:
-		return fmt.Sprintf("1 %s is %s per run instead of %s (%s)", noun, outcome, before, evidence(e, ""))
+		return fmt.Sprintf("1 %s is %s per run instead of %s (%s)", noun, outcome, before, describeEvidence(e, ""))
 	}
-	return fmt.Sprintf("%s %ss are %s per run instead of %s (%s)", result.Number(after), noun, outcome, before, evidence(e, ""))
+	return fmt.Sprintf("%s %ss are %s per run instead of %s (%s)", result.FormatNumber(after), noun, outcome, before, describeEvidence(e, ""))
 }
 
-func timeGain(e *result.Effect) string {
-	before, after := result.Quantity(rounded(e.Before), "s"), "up to "+result.Quantity(rounded(e.After), "s")
+func describeTimeGain(e *result.Effect) string {
+	before, after := result.FormatQuantity(roundFigure(e.Before), "s"), "up to "+result.FormatQuantity(roundFigure(e.After), "s")
 	if !isNoticeable(e.Metric, float64(e.After)) {
-		after = "less than " + result.Quantity(explain.WorthTelling.Seconds(), "s")
+		after = "less than " + result.FormatQuantity(explain.MinReportedDelay.Seconds(), "s")
 	}
-	if e.Metric == explain.Stall {
+	if e.Metric == explain.MetricStall {
 		return "writes stall for " + after + " instead of " + before
 	}
 	return "consumers lag by " + after + " instead of " + before
 }
 
-// evidence gives the interval of a figure and the number of runs behind it.
-func evidence(e *result.Effect, unit string) string {
-	runs := result.Counted(e.Runs, "test run")
+// describeEvidence formats the number of test runs behind an effect and, if known, its 95 %
+// interval.
+func describeEvidence(e *result.Effect, unit string) string {
+	runs := result.Plural(e.Runs, "test run")
 	if !e.Interval[1].Known() {
 		return runs
 	}
-	interval := result.Interval{Low: rounded(e.Interval[0]), High: rounded(e.Interval[1])}
-	return runs + "; 95 % interval " + result.QuantityInterval(interval, unit)
+	interval := result.Interval{Low: roundFigure(e.Interval[0]), High: roundFigure(e.Interval[1])}
+	return runs + "; 95 % interval " + result.FormatInterval(interval, unit)
 }
 
-func rounded(f result.Figure) float64 { return result.Round(float64(f), digits) }
+func roundFigure(f result.Figure) float64 {
+	return result.RoundSignificant(float64(f), significantDigits)
+}
 
-// countedAs returns what a metric counts, and what happened to each.
-func countedAs(metric string) (noun, outcome string) {
+// metricNounAndOutcome returns what a metric counts, and what happened to each.
+func metricNounAndOutcome(metric string) (noun, outcome string) {
 	noun = "record"
 	switch {
-	case metric == lostAcked:
+	case metric == metricLostAcked:
 		noun = "acknowledged record"
 	case strings.HasPrefix(metric, "requests."):
 		noun = "request"
 	}
-	outcome, known := map[string]string{
-		"records.lost.buffer":       "dropped by full producer buffers",
-		"records.lost.expired":      "given up by producers",
-		"records.lost.unconfirmed":  "lost with acks=0",
-		"records.lost.client_crash": "lost in producer crashes",
-		"records.lost.retention":    "deleted before they are read",
-		"records.lost.skipped":      "skipped by consumers",
-		explain.DuplicatedProduced:  "written twice",
-		explain.DuplicatedConsumed:  "processed twice",
-		explain.AtRisk:              "at risk",
-		"requests.dropped":          "dropped",
-		"requests.failed":           "given up",
-		explain.Open:                "still open at the end",
+	outcome, ok := map[string]string{
+		"records.lost.buffer":            "dropped by full producer buffers",
+		"records.lost.expired":           "given up by producers",
+		"records.lost.unconfirmed":       "lost with acks=0",
+		"records.lost.client_crash":      "lost in producer crashes",
+		"records.lost.retention":         "deleted before they are read",
+		"records.lost.skipped":           "skipped by consumers",
+		explain.MetricDuplicatedProduced: "written twice",
+		explain.MetricDuplicatedConsumed: "processed twice",
+		explain.MetricLossBound:          "at risk",
+		"requests.dropped":               "dropped",
+		"requests.failed":                "given up",
+		explain.MetricOpenRequests:       "still open at the end",
 	}[metric]
-	if !known {
+	if !ok {
 		outcome = "lost"
 	}
 	return noun, outcome

@@ -22,16 +22,16 @@ import (
 // that allows 18 misses. A proven figure must never be missed.
 func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 	t.Parallel()
-	count := effort.Choose(2, 5, 200)
+	count := effort.ByTestMode(2, 5, 200)
 	var fixes, misses, ran, advised atomic.Int64
 	t.Run("scenario", func(t *testing.T) {
 		for seed := range uint64(count) {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Parallel()
 				ran.Add(1)
-				text, options := severalClients(seed)
+				text, options := randomMultiClientScenario(seed)
 				t.Log(text)
-				cause := causeWith(t, mustParse(t, text), options).Cause
+				cause := simulateAndExplain(t, mustParse(t, text), options).Cause
 				if cause == nil || len(cause.Cures) == 0 {
 					return
 				}
@@ -46,50 +46,50 @@ func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 		}
 	})
 	t.Logf("%d of %d scenarios got %d fixes, of which %d missed their interval", advised.Load(), ran.Load(), fixes.Load(), misses.Load())
-	const twoSided = 0.98
-	if stats.ClopperPearsonInterval(int(misses.Load()), int(fixes.Load()), twoSided).Low > 0.05 {
+	const twoSidedConfidence = 0.98
+	if stats.ClopperPearsonInterval(int(misses.Load()), int(fixes.Load()), twoSidedConfidence).Low > 0.05 {
 		t.Errorf("%d of %d fixes missed their 95 %% interval", misses.Load(), fixes.Load())
 	}
-	if stats.ClopperPearsonInterval(int(advised.Load()), int(ran.Load()), twoSided).High < 0.7 || advised.Load() == 0 {
+	if stats.ClopperPearsonInterval(int(advised.Load()), int(ran.Load()), twoSidedConfidence).High < 0.7 || advised.Load() == 0 {
 		t.Errorf("only %d of %d scenarios got a fix, although most have a setting to correct", advised.Load(), ran.Load())
 	}
 }
 
 // isReproduced runs a scenario with a fix's flags and another seed, and checks the figure.
-func isReproduced(t *testing.T, text string, options models.Options, cure *result.Cure, seed uint64) bool {
+func isReproduced(t *testing.T, text string, options models.Options, fix *result.Fix, seed uint64) bool {
 	t.Helper()
-	set, err := models.Simulate(t.Context(), mustParse(t, text, append(slices.Clone(cure.Set), fmt.Sprint("seed=", seed))...), options)
+	set, err := models.Simulate(t.Context(), mustParse(t, text, append(slices.Clone(fix.Overrides), fmt.Sprint("seed=", seed))...), options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := cure.Effect
-	got := figureOf(t, set, e)
+	e := fix.Effect
+	got := actualValue(t, set, e)
 	within := float64(e.Interval[0]) <= got && got <= float64(e.Interval[1])
-	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v", within, set.Plane, cure.Step, got, cure.Headline(), cure.Gain, cure.Set)
+	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v", within, set.Plane, fix.Step, got, fix.Headline(), fix.Gain, fix.Overrides)
 	if e.Proven && !within {
 		t.Errorf("%s is %g, although it was proven to be 0", e.Metric, got)
 	}
 	return within
 }
 
-// figureOf is the figure of a result that an effect predicts.
-func figureOf(t *testing.T, set *result.Set, e *result.Effect) float64 {
+// actualValue returns the statistic of a result that an effect predicts.
+func actualValue(t *testing.T, set *result.Set, e *result.Effect) float64 {
 	t.Helper()
 	m, found := set.Metric(e.Metric)
 	if !found {
 		t.Fatalf("the result has no metric %s", e.Metric)
 	}
 	if e.Statistic == "max" {
-		return set.Greatest(m).Value
+		return set.EstimateMax(m).Value
 	}
 	return m.Mean
 }
 
-// severalClients generates a short scenario with two topics, two or three producers, two groups and one
+// randomMultiClientScenario generates a short scenario with two topics, two or three producers, two groups and one
 // fault. Most clients share a weak setting. One scenario in five uses the flow model.
-func severalClients(seed uint64) (string, models.Options) {
-	draw := rng.New(seed, "advice", "several clients")
-	pick := func(row ...string) string { return row[draw.IntN(len(row))] }
+func randomMultiClientScenario(seed uint64) (string, models.Options) {
+	random := rng.New(seed, "advice", "several clients")
+	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 	producer := func() string {
 		return pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}", "client: franz-go",
 			"config: {buffer.memory: 40000, max.block.ms: 200}", "config: {delivery.timeout.ms: 3000, request.timeout.ms: 2000}")
@@ -108,7 +108,7 @@ func severalClients(seed uint64) (string, models.Options) {
 	}
 	b.WriteString("producers:\n")
 	shared := producer()
-	for i := range 2 + draw.IntN(2) {
+	for i := range 2 + random.IntN(2) {
 		fmt.Fprintf(&b, "  - {name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}\n", i+1, "aba"[i], pick("5", "10"), mostly(shared, producer))
 	}
 	b.WriteString("consumers:\n")
@@ -121,7 +121,7 @@ func severalClients(seed uint64) (string, models.Options) {
 		"kind: machine_loss, target: leader of b-0", "kind: rack_loss, target: rack 2", "kind: consumer_crash, target: member 1 of g1",
 		"kind: slow_downstream, target: member 1 of g2, factor: 5",
 	))
-	options := models.Options{Plane: "batch", Workers: 1, Stock: new(models.Stock)}
+	options := models.Options{Plane: "batch", Workers: 1, Cache: new(models.Cache)}
 	if seed%5 == 4 {
 		options.Plane = "flow"
 	}

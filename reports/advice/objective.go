@@ -10,9 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// observed estimates the quantity that the scenario's i-th objective judges. It is NaN if no run has it.
-// For a changed scenario, a quantile is approximated by the mean of that quantile in each run.
-func (s *sample) observed(i int) float64 {
+// objectiveValue estimates the quantity that the scenario's i-th objective checks. It returns NaN
+// if no run has it. For a changed scenario, a quantile is approximated by the mean of the per-run
+// quantiles.
+func (s *sample) objectiveValue(i int) float64 {
 	if s.sets == nil {
 		if i >= len(s.set.Objectives) {
 			return math.NaN()
@@ -22,7 +23,7 @@ func (s *sample) observed(i int) float64 {
 	var values []float64
 	for _, set := range s.sets {
 		if len(set.Objectives) == 0 {
-			objectives.Judge(set, s.spec)
+			objectives.Evaluate(set, s.spec)
 		}
 		if value := set.Objectives[i].Observed; !math.IsNaN(value) {
 			values = append(values, value)
@@ -36,7 +37,7 @@ func (s *sample) observed(i int) float64 {
 	case aggregate == scenario.AggregateMin:
 		return slices.Min(values)
 	}
-	return s.mean(values)
+	return s.stratifiedMean(values)
 }
 
 // violates reports whether a known value is on the wrong side of an objective's limit.
@@ -57,38 +58,39 @@ func violates(o *scenario.Objective, value float64) bool {
 	return value == o.Value
 }
 
-// isAllowed reports whether a lag or stall needs no fix: an objective sets an upper limit on it, and no
+// isWithinObjectives reports whether a lag or stall needs no fix: an objective sets an upper limit on it, and no
 // objective that it affects is violated. An objective for one group or topic counts only if that one is the worst.
-func (s *sample) isAllowed(metric string) bool {
-	if !isTime(metric) {
+func (s *sample) isWithinObjectives(metric string) bool {
+	if !isDurationMetric(metric) {
 		return false
 	}
 	isLimited := false
 	for i := range s.spec.Objectives {
 		o := &s.spec.Objectives[i]
-		if !explain.Affects(metric, o.Metric) {
+		if !explain.AffectsObjective(metric, o.Metric) {
 			continue
 		}
-		value := s.observed(i)
+		value := s.objectiveValue(i)
 		if violates(o, value) {
 			return false
 		}
 		name, _ := result.SplitName(o.Metric)
-		if name == metric && !math.IsNaN(value) && violates(o, math.Inf(1)) && s.figure(o.Metric) >= s.figure(metric) {
+		if name == metric && !math.IsNaN(value) && violates(o, math.Inf(1)) && s.estimate(o.Metric) >= s.estimate(metric) {
 			isLimited = true
 		}
 	}
 	return isLimited
 }
 
-// stillFailing returns the words to append to the gain of the last step if the sample violates objectives on
-// the metrics that the steps reduce, or else "".
-func (s *sample) stillFailing(steps ...result.Cure) string {
+// describeFailingObjectives returns a clause that names the objectives that the sample still
+// violates on the metrics that the steps reduce, or "". It is appended to the gain of the last
+// step.
+func (s *sample) describeFailingObjectives(steps ...result.Fix) string {
 	var failing []string
 	for i := range s.spec.Objectives {
 		o := &s.spec.Objectives[i]
 		name, _ := result.SplitName(o.Metric)
-		if slices.ContainsFunc(steps, func(c result.Cure) bool { return c.Effect.Metric == name }) && violates(o, s.observed(i)) {
+		if slices.ContainsFunc(steps, func(c result.Fix) bool { return c.Effect.Metric == name }) && violates(o, s.objectiveValue(i)) {
 			failing = append(failing, o.Expression)
 		}
 	}
@@ -96,7 +98,7 @@ func (s *sample) stillFailing(steps ...result.Cure) string {
 	case 0:
 		return ""
 	case 1:
-		return "; the " + result.Named("objective", failing) + " still fails"
+		return "; the " + result.FormatNames("objective", failing) + " still fails"
 	}
-	return "; the " + result.Named("objective", failing) + " still fail"
+	return "; the " + result.FormatNames("objective", failing) + " still fail"
 }

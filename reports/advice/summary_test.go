@@ -11,7 +11,7 @@ import (
 // A few acknowledged records are lost with acks=1, and far more because audit has no spare replica. A larger
 // buffer would only let those expire.
 func TestFarLargerLossIsNamedAndFixedAtItsRootCause(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: two-causes
 duration: 100 s
@@ -30,22 +30,22 @@ producers:
     config: {buffer.memory: 400000, max.block.ms: 10, delivery.timeout.ms: 40000}
 faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 90 s}]
 `
-	for _, plane := range []string{"batch", "flow"} {
-		t.Run(plane, func(t *testing.T) {
+	for _, model := range []string{"batch", "flow"} {
+		t.Run(model, func(t *testing.T) {
 			t.Parallel()
-			set := causeWith(t, mustParse(t, text), models.Options{Plane: plane, Workers: 2, Stock: new(models.Stock)})
-			wantWords(t, summaryOf(t, set), "most records are lost because the replication factor of audit (2) equals min.insync.replicas",
+			set := simulateAndExplain(t, mustParse(t, text), models.Options{Plane: model, Workers: 2, Cache: new(models.Cache)})
+			checkSummaryContains(t, renderSummary(t, set), "most records are lost because the replication factor of audit (2) equals min.insync.replicas",
 				"a smaller loss has another cause: ", "(topic clicks)")
 			if len(set.Cause.Cures) < 2 {
 				t.Fatalf("got %+v, want two steps", set.Cause.Cures)
 			}
-			wantFlags(t, &set.Cause.Cures[1], "producers.web.config.acks=all", "topics.audit.replication_factor=3")
+			checkFlags(t, &set.Cause.Cures[1], "producers.web.config.acks=all", "topics.audit.replication_factor=3")
 		})
 	}
 }
 
 func TestFixIsMeasuredAgainstTheObjectives(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	// One consumer lags by about 13 s, and two consumers by about 4 s.
 	const text = `scenario: slow
@@ -68,8 +68,8 @@ objectives:
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			set := causeWith(t, mustParse(t, text+c.objectives), models.Options{Plane: "batch", Workers: 2})
-			summary := summaryOf(t, set)
+			set := simulateAndExplain(t, mustParse(t, text+c.objectives), models.Options{Plane: "batch", Workers: 2})
+			summary := renderSummary(t, set)
 			if got := strings.Contains(summary, " Fix "); got != c.hasFix {
 				t.Errorf("a fix is offered: %v, want %v", got, c.hasFix)
 			}
@@ -86,7 +86,7 @@ objectives:
 // The records expire before the broker is fenced, but no session timeout would give the partition a leader.
 func TestSingleReplicaIsBlamedBeforeItsBrokerIsFenced(t *testing.T) {
 	t.Parallel()
-	cause := explained(t, mustParse(t, `scenario: single
+	cause := explainScenario(t, mustParse(t, `scenario: single
 duration: 10 s
 drain: 5 s
 runs: 1
@@ -95,5 +95,5 @@ topics: [{name: a, partitions: 1, replication_factor: 1}]
 producers: [{name: web, topic: a, rate: 20/s, record_size: 1 KiB, config: {delivery.timeout.ms: 4000, request.timeout.ms: 2000}}]
 faults: [{at: 2 s, kind: broker_crash, target: leader of a-0}]
 `))
-	wantWords(t, cause.Why, "the replication factor of a is 1")
+	checkSummaryContains(t, cause.Why, "the replication factor of a is 1")
 }

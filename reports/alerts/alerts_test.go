@@ -24,8 +24,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// incident has a broker away from 60 s to 150 s, and all members of a group from 120 s to 270 s.
-const incident = `scenario: incident
+// In incidentScenario, a broker is down from 60 s to 150 s, and all members of a group are down
+// from 120 s to 270 s.
+const incidentScenario = `scenario: incident
 duration: 6 min
 replications: 1
 cluster: {brokers: 3}
@@ -37,30 +38,30 @@ faults:
   - {at: 120 s, kind: consumer_crash, target: members of billing, duration: 150 s}
 `
 
-// scraped is the first run of the incident.
-func scraped(t *testing.T) (run *scrape.Run) {
+// scrapeIncident returns the scrapes of the first run of incidentScenario.
+func scrapeIncident(t *testing.T) (run *scrape.Run) {
 	t.Helper()
-	simulate(t, "batch", func(_ context.Context, r *scrape.Run) ([]result.Alert, error) {
+	simulateIncident(t, "batch", func(_ context.Context, r *scrape.Run) ([]result.Alert, error) {
 		run = r
 		return nil, nil
 	})
 	return run
 }
 
-func simulate(t *testing.T, plane string, watch func(context.Context, *scrape.Run) ([]result.Alert, error)) *result.Set {
+func simulateIncident(t *testing.T, model string, evaluateAlerts func(context.Context, *scrape.Run) ([]result.Alert, error)) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.Parse("incident", []byte(incident), nil)
+	spec, problems := scenarios.Parse("incident", []byte(incidentScenario), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: plane, Workers: 1, Alerts: watch})
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1, EvaluateAlerts: evaluateAlerts})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return set
 }
 
-func read(t *testing.T, text string) *Rules {
+func mustReadRules(t *testing.T, text string) *Rules {
 	t.Helper()
 	rules, problems := Read([]scenario.RuleFile{{Name: "rules.yaml", Text: text}})
 	if len(problems) > 0 {
@@ -69,46 +70,46 @@ func read(t *testing.T, text string) *Rules {
 	return rules
 }
 
-// TestAgainstPromtool gives the scrapes of a run and twenty rules to Prometheus' own test tool, and expects of it, at
-// each evaluation, the alerts that are pending and firing here. The shortcuts that are taken where no rule reads ALERTS
-// have to find the same firings.
+// TestAgainstPromtool feeds the scrapes of a run and twenty rules to promtool, and checks that it
+// finds the same pending and firing alerts at each evaluation. The optimizations used when no rule
+// reads ALERTS must also find the same firings.
 func TestAgainstPromtool(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile(filepath.Join("testdata", "twenty.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	run := scraped(t)
-	evaluated := func(watched bool) *evaluation {
-		rules := read(t, string(text))
+	run := scrapeIncident(t)
+	evaluated := func(disableShortcuts bool) *evaluation {
+		rules := mustReadRules(t, string(text))
 		for _, r := range rules.all {
-			r.read = r.read || watched
+			r.hasReaders = r.hasReaders || disableShortcuts
 		}
-		e := rules.begin(newStore(run, -run.At(1), 0)) // promtool's series begin at 0, without a past
+		e := rules.newEvaluation(newStore(run, -run.At(1), 0)) // promtool's series start at time 0 and have no history
 		if err := e.run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		return e
 	}
 	e := evaluated(true)
-	for i, w := range evaluated(false).works {
-		fired := slices.ContainsFunc(w.streams, func(s *stream) bool { return len(s.episodes) > 0 })
-		if w.Alert != "" && fired != (w.Alert != "TooLong") || w.failure != "" {
-			t.Errorf("%s: fired is %v, and it fails by %q", w.Alert, fired, w.failure)
+	for i, w := range evaluated(false).evaluators {
+		fired := slices.ContainsFunc(w.streams, func(s *alertStream) bool { return len(s.episodes) > 0 })
+		if w.Alert != "" && fired != (w.Alert != "TooLong") || w.errorText != "" {
+			t.Errorf("%s: fired is %v, and it fails by %q", w.Alert, fired, w.errorText)
 		}
-		if diff := cmp.Diff(episodesOf(e.works[i]), episodesOf(w)); diff != "" {
+		if diff := cmp.Diff(formatEpisodes(e.evaluators[i]), formatEpisodes(w)); diff != "" {
 			t.Errorf("%s with shortcuts: %s", w.Alert, diff)
 		}
 	}
-	if e.count != 20 {
-		t.Errorf("%d rules", e.count)
+	if e.alertingCount != 20 {
+		t.Errorf("%d rules", e.alertingCount)
 	}
 	promtool, err := exec.LookPath("promtool")
 	if err != nil {
 		t.Skip("promtool is not installed")
 	}
 	file := filepath.Join(t.TempDir(), "test.yaml")
-	if err := os.WriteFile(file, promtoolTest(t, e), 0o600); err != nil {
+	if err := os.WriteFile(file, buildPromtoolTest(t, e), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if out, err := exec.CommandContext(t.Context(), promtool, "test", "rules", file).CombinedOutput(); err != nil {
@@ -116,7 +117,7 @@ func TestAgainstPromtool(t *testing.T) {
 	}
 }
 
-func episodesOf(w *work) (all []string) {
+func formatEpisodes(w *ruleEvaluator) (all []string) {
 	for _, s := range w.streams {
 		for _, x := range s.episodes {
 			all = append(all, fmt.Sprint(s.name, x.from, x.to))
@@ -125,8 +126,8 @@ func episodesOf(w *work) (all []string) {
 	return all
 }
 
-// promtoolTest is a unit test of promtool, in JSON, which is YAML.
-func promtoolTest(t *testing.T, e *evaluation) []byte {
+// buildPromtoolTest returns a promtool unit test file. It is encoded as JSON, which is valid YAML.
+func buildPromtoolTest(t *testing.T, e *evaluation) []byte {
 	t.Helper()
 	type object = map[string]any
 	var input, expected []object
@@ -142,11 +143,11 @@ func promtoolTest(t *testing.T, e *evaluation) []byte {
 	for k := 1; k < e.exposition.Count; k++ {
 		samples := []object{}
 		for _, s := range e.written {
-			if s.labels.Get("__name__") == alertsName && k > s.first && s.value(k-1) == 1 {
+			if s.labels.Get("__name__") == alertsMetricName && k > s.first && s.value(k-1) == 1 {
 				samples = append(samples, object{"labels": s.labels.String(), "value": 1})
 			}
 		}
-		expected = append(expected, object{"expr": alertsName, "eval_time": fmt.Sprint(e.scrapes.at(k), "ms"), "exp_samples": samples})
+		expected = append(expected, object{"expr": alertsMetricName, "eval_time": fmt.Sprint(e.scrapes.timeAt(k), "ms"), "exp_samples": samples})
 	}
 	rules, _ := filepath.Abs(filepath.Join("testdata", "twenty.yaml"))
 	text, err := json.Marshal(object{
@@ -159,56 +160,58 @@ func promtoolTest(t *testing.T, e *evaluation) []byte {
 	return text
 }
 
-// TestWhatRulesSeeOfAnIncident works out by hand when each rule's condition becomes true. It fires up to a scrape later.
-func TestWhatRulesSeeOfAnIncident(t *testing.T) {
-	effort.Slow(t)
+// TestRulesFireAtExpectedTimesDuringIncident compares firing times with hand-calculated times at
+// which each rule's condition becomes true. A rule may fire up to one scrape later.
+func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	cases := []struct {
 		rule     string
-		from, to float64 // seconds after the first fault; NaN: never
+		from, to float64 // seconds after the first fault; NaN if the rule never fires
 	}{
 		{`expr: 'up{job="kafka", pod="main-kafka-2"} == 0'`, 0, 0},
 		{`expr: up == 0, for: 30s`, 30, 30},
-		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // the session of 9 s, from the last heartbeat
+		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // 9 s broker session timeout, counted from the last heartbeat
 		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26}, // the exporter refreshes its metadata at every second scrape
-		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // 100 s of records, less up to 5 s that were not committed
+		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // 100 s of records, minus up to 5 s that were not yet committed
 		{`expr: kafka_burrow_total_lag > 3000 and on () kminion_kafka_consumer_group_topic_lag > 3000`, 155, 160},
-		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // its session of 45 s
+		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // 45 s consumer session timeout
 		{`expr: 'sum(rate(kafka_topic_partition_current_offset[5m])) < 25'`, math.NaN(), 0},
 		{`expr: 'sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="events"}[5m] offset 1h)) < 28'`, math.NaN(), 0},
 		{`expr: 'delta(kafka_burrow_partition_current_offset[1m]) < 0'`, math.NaN(), 0},
 		{`expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1`, math.NaN(), 0},
 		{`expr: kafka_controller_kafkacontroller_offlinepartitionscount > 0`, math.NaN(), 0},
 		{`expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent < 0.8`, math.NaN(), 0},
-		// 5,000 records of 100 B, or fewer with the headers of their batches. Without the second condition it would fire without the fault too.
+		// The threshold is reached after 5,000 records of 100 B, or fewer because of batch headers.
+		// The second condition keeps the rule from firing without the fault.
 		{`expr: 'kubelet_volume_stats_used_bytes > 5000 * 100 and on () min_over_time(up{job="kafka"}[10m]) == 0'`, 30, 107},
 	}
 	text := "groups:\n- name: g\n  rules:\n"
 	for i, c := range cases {
 		text += fmt.Sprintf("  - {alert: Case%d, %s}\n", i, c.rule)
 	}
-	for _, plane := range []string{"batch", "flow"} {
-		set := simulate(t, plane, read(t, text).Evaluate)
-		for i, a := range result.ByName(set.Alerts) {
+	for _, model := range []string{"batch", "flow"} {
+		set := simulateIncident(t, model, mustReadRules(t, text).Evaluate)
+		for i, a := range result.MergeAlertsByName(set.Alerts) {
 			c, after := cases[i], a.Times[0]
 			if math.IsNaN(after) != math.IsNaN(c.from) || after < c.from || after > c.to+15 || a.False > 0 || a.Unknown != nil {
-				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s", plane, c.rule, after, a.False, a.Unknown, c.from, c.to+15)
+				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s", model, c.rule, after, a.False, a.Unknown, c.from, c.to+15)
 			}
 		}
-		plain := simulate(t, plane, nil)
+		plain := simulateIncident(t, model, nil)
 		set.Alerts = nil
 		var with, without strings.Builder
 		if set.WriteJSON(&with) != nil || plain.WriteJSON(&without) != nil || with.String() != without.String() {
-			t.Errorf("%s: scraping has changed the run", plane)
+			t.Errorf("%s: scraping has changed the run", model)
 		}
 	}
 }
 
-func TestSilenceWithoutSeriesIsNamed(t *testing.T) {
+func TestRulesWithMissingSeriesAreReported(t *testing.T) {
 	t.Parallel()
-	run := scraped(t)
-	run.WithoutFaults = nil // Counts and EachMinute show when rules are evaluated, by firing in any run
-	all, err := read(t, `
+	run := scrapeIncident(t)
+	run.WithoutFaults = nil // the rules Counts and EachMinute fire in any run, to show when rules are evaluated
+	all, err := mustReadRules(t, `
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 spec:
@@ -239,8 +242,8 @@ spec:
 		t.Fatal(err)
 	}
 	var got []string
-	for _, a := range result.ByName(all) {
-		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v", a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.Caught(), a.False, a.Due[0] > 600, a.Error != ""))
+	for _, a := range result.MergeAlertsByName(all) {
+		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v", a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.DetectedRuns(), a.False, a.Due[0] > 600, a.Error != ""))
 		if want := (run.At(9) - time.Minute).Seconds(); (a.Rule == "Counts" || a.Rule == "EachMinute") && a.Times[0] != want {
 			t.Errorf("%s fired after %v s, want %v: at the ninth scrape, which is the third of each minute", a.Rule, a.Times[0], want)
 		}
@@ -261,7 +264,7 @@ spec:
 	}
 }
 
-func TestMistakesHaveTheirLine(t *testing.T) {
+func TestRuleFileErrorsIncludePosition(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: sum(up\n":              "r:5:11: A: could not parse expression",

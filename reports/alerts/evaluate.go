@@ -16,87 +16,89 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 )
 
-// Evaluate reports what the alerting rules did in a run, and which firings its faults caused. An error is
-// ctx's or that of the run without faults: a rule that cannot be evaluated has its error in its Alert.
+// Evaluate reports what the alerting rules did in a run and which firings the run's faults caused.
+// It returns an error only if ctx is canceled or the control run without faults fails. The error of
+// a rule that cannot be evaluated is stored in its Alert.
 func (r *Rules) Evaluate(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
-	e := r.begin(newStore(run, scrape.Epoch, scrape.Past))
+	e := r.newEvaluation(newStore(run, scrape.Epoch, scrape.HistoryLength))
 	if err := e.run(ctx); err != nil {
 		return nil, err
 	}
-	t, err := e.attribute(ctx)
+	t, err := e.newAttribution(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return e.report(ctx, t), nil
+	return e.buildAlerts(ctx, t), nil
 }
 
-// An evaluation is that of all rules in one run.
+// An evaluation holds the state of all rules during one run.
 type evaluation struct {
 	*Rules
-	*prometheus
-	works []*work // as Rules.all
+	*queryEngine
+	evaluators []*ruleEvaluator // in the same order as Rules.all
 
-	feedSights map[*feed]*feedSight
-	nearest    map[string][]string // series, by the text of a selector that matches none
+	sourceVisibility map[*ruleSource]*sourceVisibility
+	similarSeries    map[string][]string // suggestions, keyed by the text of a selector that matches no series
 }
 
-// A work is one rule's.
-type work struct {
+// A ruleEvaluator evaluates one rule over a run.
+type ruleEvaluator struct {
 	*rule
-	*prometheus
-	instants grid // whose data it sees; the first is that of the first scrape of the load
-	next     int
-	pen      *pen // nil: nobody reads what it writes
-	failure  string
-	// streamLabels separate its alerts into streams. They include those that objectives name.
+	*queryEngine
+	evalTimes timeGrid // query timestamps; the first corresponds to the first scrape of the load
+	nextEval  int
+	writer    *seriesWriter // nil if no rule reads this rule's output
+	errorText string
+	// streamLabels are the labels that split the rule's alerts into streams. They include the
+	// labels that objectives refer to.
 	streamLabels []string
-	state
+	alertingState
 }
 
-func (r *Rules) begin(s *store) *evaluation {
-	e := &evaluation{Rules: r, prometheus: newPrometheus(s), feedSights: map[*feed]*feedSight{}, nearest: map[string][]string{}}
+func (r *Rules) newEvaluation(s *store) *evaluation {
+	e := &evaluation{Rules: r, queryEngine: newQueryEngine(s), sourceVisibility: map[*ruleSource]*sourceVisibility{}, similarSeries: map[string][]string{}}
 	s.recorded = r.recording.rules
-	usual, judged := scrape.StreamLabels(s.exposition.Spec), map[string][]string{}
+	defaultLabels, objectiveLabels := scrape.StreamLabels(s.exposition.Spec), map[string][]string{}
 	for _, o := range s.exposition.Spec.Objectives {
 		for i := 0; o.Alert != nil && i < len(o.Alert.Labels); i++ {
-			if name := o.Alert.Labels[i].Name; !slices.Contains(usual, name) && !slices.Contains(judged[o.Alert.Rule], name) {
-				judged[o.Alert.Rule] = append(judged[o.Alert.Rule], name)
+			if name := o.Alert.Labels[i].Name; !slices.Contains(defaultLabels, name) && !slices.Contains(objectiveLabels[o.Alert.Rule], name) {
+				objectiveLabels[o.Alert.Rule] = append(objectiveLabels[o.Alert.Rule], name)
 			}
 		}
 	}
 	for _, x := range r.all {
-		w := &work{rule: x, prometheus: e.prometheus, instants: grid{s.scrapes.at(1) - x.delay.Milliseconds(), s.scrapes.step}}
-		w.streamLabels = append(slices.Clip(usual), judged[x.Alert]...)
+		w := &ruleEvaluator{rule: x, queryEngine: e.queryEngine, evalTimes: timeGrid{s.scrapes.timeAt(1) - x.queryOffset.Milliseconds(), s.scrapes.step}}
+		w.streamLabels = append(slices.Clip(defaultLabels), objectiveLabels[x.Alert]...)
 		if x.interval > 0 {
-			w.instants.step = x.interval.Milliseconds()
+			w.evalTimes.step = x.interval.Milliseconds()
 		}
-		if x.read {
-			w.pen = &pen{store: s, grid: w.instants, named: map[string]*series{}}
+		if x.hasReaders {
+			w.writer = &seriesWriter{store: s, timeGrid: w.evalTimes, byLabels: map[string]*series{}}
 		}
-		e.works = append(e.works, w)
+		e.evaluators = append(e.evaluators, w)
 	}
 	return e
 }
 
-// run lets each rule go on for a while, one after the other, until the load ends.
+// run advances the rules in turn, one window at a time, until the load ends.
 func (e *evaluation) run(ctx context.Context) error {
-	stride := window * e.scrapes.step
-	for i := 0; e.tangled && i < len(e.works); i++ {
-		stride = min(stride, e.works[i].instants.step)
+	stride := evalsPerQuery * e.scrapes.step
+	for i := 0; e.needsLockstep && i < len(e.evaluators); i++ {
+		stride = min(stride, e.evaluators[i].evalTimes.step)
 	}
-	first := e.scrapes.at(1)
+	first := e.scrapes.timeAt(1)
 	end := e.scrapes.zero + (e.exposition.Spec.Duration - e.exposition.Start).Milliseconds()
 	for until := first; until < end; {
 		until = min(until+stride, end)
-		for _, w := range e.works {
-			if w.Alert != "" || w.read {
-				w.advance(ctx, w.instants.from(until-w.delay.Milliseconds()))
+		for _, w := range e.evaluators {
+			if w.Alert != "" || w.hasReaders {
+				w.advanceTo(ctx, w.evalTimes.indexAtOrAfter(until-w.queryOffset.Milliseconds()))
 			}
-			if e.tangled || e.cached > maxCachedSamples {
-				e.forget()
+			if e.needsLockstep || e.cachedSamples > maxCachedSamples {
+				e.clearCache()
 			}
 		}
-		e.forget()
+		e.clearCache()
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -104,80 +106,81 @@ func (e *evaluation) run(ctx context.Context) error {
 	return nil
 }
 
-// advance does the evaluations before one. Where some of them fail the others count, as in Prometheus.
-// A rule that exceeds a sample limit is not evaluated again.
-func (w *work) advance(ctx context.Context, to int) {
-	if w.next < to-1 && !w.pinned && (w.skip(ctx, to) || w.evaluate(ctx, to) == nil) {
+// advanceTo runs the evaluations before index to. As in Prometheus, a failed evaluation does not
+// affect the others. A rule that exceeds a sample limit is not evaluated again.
+func (w *ruleEvaluator) advanceTo(ctx context.Context, to int) {
+	if w.nextEval < to-1 && !w.usesStartOrEnd && (w.trySkipTo(ctx, to) || w.evaluate(ctx, to) == nil) {
 		return
 	}
-	for w.next < to && ctx.Err() == nil {
-		if err := w.evaluate(ctx, w.next+1); err != nil {
-			w.fail(err)
-			if w.next++; errors.Is(err, errSampleLimit) {
-				w.next, w.active, w.failure = math.MaxInt, nil, err.Error()
+	for w.nextEval < to && ctx.Err() == nil {
+		if err := w.evaluate(ctx, w.nextEval+1); err != nil {
+			w.recordError(err)
+			if w.nextEval++; errors.Is(err, errSampleLimit) {
+				w.nextEval, w.active, w.errorText = math.MaxInt, nil, err.Error()
 			}
 		}
-		w.forget()
+		w.clearCache()
 	}
 }
 
-// skip passes over the evaluations before one if no alert can fire in them. One that does was returned by each of so many
-// in a row as its for: lasts, so that a look at every such number of them finds it.
-func (w *work) skip(ctx context.Context, to int) bool {
-	row := w.holds() + 1
-	if row < 3 || w.read || len(w.active) > 0 {
+// trySkipTo skips the evaluations before index to if no alert can fire in them, and reports whether
+// it did. An alert fires only after matching for its whole "for" duration, so probing once per such
+// run of evaluations is enough to detect it.
+func (w *ruleEvaluator) trySkipTo(ctx context.Context, to int) bool {
+	runLength := w.pendingEvalCount() + 1
+	if runLength < 3 || w.hasReaders || len(w.active) > 0 {
 		return false
 	}
-	looks := (to - w.next + row - 1) / row
-	sparse := grid{w.instants.at(to - 1 - (looks-1)*row), int64(row) * w.instants.step}
-	a, err := w.ask(ctx, w.query, sparse, 0, looks)
-	quiet := err == nil
-	a.each(sparse, 0, looks, func(_ int, present []int, _ []float64) { quiet = quiet && len(present) == 0 })
-	if quiet {
-		w.next = to
+	probes := (to - w.nextEval + runLength - 1) / runLength
+	sparse := timeGrid{w.evalTimes.timeAt(to - 1 - (probes-1)*runLength), int64(runLength) * w.evalTimes.step}
+	a, err := w.queryRange(ctx, w.query, sparse, 0, probes)
+	noMatches := err == nil
+	a.forEachEval(sparse, 0, probes, func(_ int, present []int, _ []float64) { noMatches = noMatches && len(present) == 0 })
+	if noMatches {
+		w.nextEval = to
 	}
-	return quiet
+	return noMatches
 }
 
-// holds is how many evaluations after the first an alert is pending for.
-func (w *work) holds() int {
-	return int((time.Duration(w.For).Milliseconds() + w.instants.step - 1) / w.instants.step)
+// pendingEvalCount returns how many further evaluations an alert must stay pending before it fires.
+func (w *ruleEvaluator) pendingEvalCount() int {
+	return int((time.Duration(w.For).Milliseconds() + w.evalTimes.step - 1) / w.evalTimes.step)
 }
 
-func (w *work) fail(err error) {
-	if w.failure == "" {
-		w.failure = err.Error()
+func (w *ruleEvaluator) recordError(err error) {
+	if w.errorText == "" {
+		w.errorText = err.Error()
 	}
 }
 
-func (w *work) evaluate(ctx context.Context, to int) error {
-	if err := w.checkWritten(); err != nil && w.pen != nil {
+func (w *ruleEvaluator) evaluate(ctx context.Context, to int) error {
+	if err := w.checkWriteLimit(); err != nil && w.writer != nil {
 		return err
 	}
-	a, err := w.ask(ctx, w.query, w.instants, w.next, to)
+	a, err := w.queryRange(ctx, w.query, w.evalTimes, w.nextEval, to)
 	if err != nil {
 		return err
 	}
 	known := make([]*alert, len(a.Matrix))
-	a.each(w.instants, w.next, to, func(k int, present []int, values []float64) {
+	a.forEachEval(w.evalTimes, w.nextEval, to, func(k int, present []int, values []float64) {
 		var err error
 		if w.Record != "" {
 			err = w.record(k, a.Matrix, present, values)
 		} else {
-			err = w.step(ctx, k, a.Matrix, known, present, values)
+			err = w.updateAlerts(ctx, k, a.Matrix, known, present, values)
 		}
 		if err != nil {
-			w.fail(err)
-		} else if w.pen != nil {
-			w.pen.done(k)
+			w.recordError(err)
+		} else if w.writer != nil {
+			w.writer.finishEval(k)
 		}
 	})
-	w.next = to
+	w.nextEval = to
 	return nil
 }
 
-// record writes what a recording rule has found at an evaluation.
-func (w *work) record(k int, m promql.Matrix, present []int, values []float64) error {
+// record writes the result of a recording rule at evaluation k.
+func (w *ruleEvaluator) record(k int, m promql.Matrix, present []int, values []float64) error {
 	found := make(promql.Vector, len(present))
 	for i, s := range present {
 		b := labels.NewBuilder(m[s].Metric).Set(model.MetricNameLabel, w.Record)
@@ -188,37 +191,38 @@ func (w *work) record(k int, m promql.Matrix, present []int, values []float64) e
 	}
 	switch {
 	case found.ContainsSameLabelset():
-		return errTwice
+		return errDuplicateLabels
 	case w.limit > 0 && len(found) > w.limit:
 		return fmt.Errorf("%d series are more than the group's limit of %d", len(found), w.limit)
 	}
 	for i := range found {
-		w.pen.write(found[i].Metric, k, found[i].F)
+		w.writer.write(found[i].Metric, k, found[i].F)
 	}
 	return nil
 }
 
-// since is the time of an evaluation since the start of the run.
-func (w *work) since(k int) time.Duration {
-	return time.Duration(w.instants.at(k)-w.scrapes.zero)*time.Millisecond + w.exposition.Start + w.delay
+// elapsedAt returns the time from the start of the run to evaluation k.
+func (w *ruleEvaluator) elapsedAt(k int) time.Duration {
+	return time.Duration(w.evalTimes.timeAt(k)-w.scrapes.zero)*time.Millisecond + w.exposition.Start + w.queryOffset
 }
 
-// Values are the highest that each expression has at each scrape of a run's load; NaN where it has none.
-func Values(ctx context.Context, run *scrape.Run, expressions []string) ([][]float64, error) {
-	p := newPrometheus(newStore(run, scrape.Epoch, scrape.Past))
+// MaxValues returns the highest value of each expression at each scrape during a run's load, or NaN
+// where the expression has no result.
+func MaxValues(ctx context.Context, run *scrape.Run, expressions []string) ([][]float64, error) {
+	p := newQueryEngine(newStore(run, scrape.Epoch, scrape.HistoryLength))
 	all := make([][]float64, len(expressions))
-	for from := 1; from < run.Count; from += window {
-		to := min(from+window, run.Count)
+	for from := 1; from < run.Count; from += evalsPerQuery {
+		to := min(from+evalsPerQuery, run.Count)
 		for i, text := range expressions {
 			q, err := newQuery(text)
-			var a answer
+			var a queryResult
 			if err == nil {
-				a, err = p.ask(ctx, q, p.scrapes, from, to)
+				a, err = p.queryRange(ctx, q, p.scrapes, from, to)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", text, err)
 			}
-			a.each(p.scrapes, from, to, func(_ int, _ []int, values []float64) {
+			a.forEachEval(p.scrapes, from, to, func(_ int, _ []int, values []float64) {
 				highest := math.NaN()
 				if len(values) > 0 {
 					highest = slices.Max(values)
@@ -226,7 +230,7 @@ func Values(ctx context.Context, run *scrape.Run, expressions []string) ([][]flo
 				all[i] = append(all[i], highest)
 			})
 		}
-		p.forget()
+		p.clearCache()
 	}
 	return all, nil
 }

@@ -15,25 +15,25 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// The limits of rule evaluation. Several runs are evaluated at a time, so they are lower than the
-// 50 million of Prometheus' --query.max-samples.
+// Limits on rule evaluation. They are lower than Prometheus' --query.max-samples of 50 million
+// because several runs are evaluated concurrently.
 const (
-	maxSamples = 20_000_000 // that one query holds in memory, at 16 bytes each
-	// maxSubquerySamples applies to one series. The engine copies a subquery's samples several times and
-	// counts them only once.
+	maxSamples = 20_000_000 // samples that one query holds in memory, at 16 bytes each
+	// maxSubquerySamples limits the samples of one series in a subquery. The engine copies these
+	// samples several times but counts them only once.
 	maxSubquerySamples = 5_000_000
 	maxNestedReads     = 1_000_000_000 // samples of one series that nested subqueries read in one evaluation
-	maxCachedSamples   = 5_000_000     // in the answers that are kept for later rules
-	maxWrittenSamples  = 1 << 27       // that all rules write in a run: 1 GiB
+	maxCachedSamples   = 5_000_000     // samples in the query results cached for later rules
+	maxWrittenSamples  = 1 << 27       // samples that all rules write in one run (1 GiB)
 )
 
 var errSampleLimit = errors.New("too many samples")
 
-// unknownStep stands for the scrape interval while rule files are read without a scenario.
+// unknownStep is a placeholder for the scrape interval when rule files are read without a scenario.
 const unknownStep = time.Duration(math.MaxInt64)
 
-// checkSubqueries returns errSampleLimit if a subquery is too large to be evaluated over a time span,
-// which is 0 for one evaluation. A subquery without a step has defaultStep.
+// checkSubqueries returns errSampleLimit if a subquery is too large to evaluate over span, which is
+// 0 for a single evaluation. Subqueries without a step use defaultStep.
 func checkSubqueries(expr parser.Expr, span, defaultStep time.Duration) (err error) {
 	step := func(s *parser.SubqueryExpr) float64 { return cmp.Or(s.Step, defaultStep).Seconds() }
 	parser.Inspect(expr, func(node parser.Node, path []parser.Node) error {
@@ -50,18 +50,18 @@ func checkSubqueries(expr parser.Expr, span, defaultStep time.Duration) (err err
 		const advice = "shorten the range or use a larger step"
 		if samples := math.Ceil(seconds / step(s)); samples > maxSubquerySamples {
 			err = fmt.Errorf("%w: the subquery over %s needs %s per series, and the limit is %s; %s",
-				errSampleLimit, model.Duration(s.Range), result.Number(samples), result.Number(maxSubquerySamples), advice)
+				errSampleLimit, model.Duration(s.Range), result.FormatNumber(samples), result.FormatNumber(maxSubquerySamples), advice)
 		} else if reads > maxNestedReads {
 			err = fmt.Errorf("%w: the nested subqueries read %s per series, and the limit is %s; %s",
-				errSampleLimit, result.Number(reads), result.Number(maxNestedReads), advice)
+				errSampleLimit, result.FormatNumber(reads), result.FormatNumber(maxNestedReads), advice)
 		}
 		return err
 	})
 	return err
 }
 
-// execute runs a query within the limits.
-func (p *prometheus) execute(ctx context.Context, q promql.Query) *promql.Result {
+// execute runs a query and enforces the sample limits.
+func (p *queryEngine) execute(ctx context.Context, q promql.Query) *promql.Result {
 	if s, ok := q.Statement().(*parser.EvalStmt); ok {
 		if err := checkSubqueries(s.Expr, s.End.Sub(s.Start), p.exposition.Step); err != nil {
 			return &promql.Result{Err: err}
@@ -70,16 +70,16 @@ func (p *prometheus) execute(ctx context.Context, q promql.Query) *promql.Result
 	r := q.Exec(ctx)
 	if _, ok := errors.AsType[promql.ErrTooManySamples](r.Err); ok {
 		r.Err = fmt.Errorf("%w: one evaluation loads more than the limit of %s; select fewer series, shorten the range or use a larger step",
-			errSampleLimit, result.Number(maxSamples))
+			errSampleLimit, result.FormatNumber(maxSamples))
 	}
 	return r
 }
 
-// checkWritten returns errSampleLimit once the rules have written too much.
-func (s *store) checkWritten() error {
+// checkWriteLimit returns errSampleLimit once the rules have written more than maxWrittenSamples.
+func (s *store) checkWriteLimit() error {
 	if s.writtenSamples <= maxWrittenSamples {
 		return nil
 	}
 	return fmt.Errorf("%w: the rules write more than the limit of %s in a run; record fewer series or simulate a shorter time",
-		errSampleLimit, result.Number(maxWrittenSamples))
+		errSampleLimit, result.FormatNumber(maxWrittenSamples))
 }

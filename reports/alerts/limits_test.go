@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestRejectedRulesAreNamed(t *testing.T) {
+func TestErrorsNameTheRejectedRule(t *testing.T) {
 	t.Parallel()
 	for rule, want := range map[string]string{
 		`{alert: Long, expr: 'max_over_time(vector(1)[365d:1s]) > 5'}`:                      "Long: too many samples: the subquery over 1y needs 31,536,000 per series",
@@ -23,26 +23,28 @@ func TestRejectedRulesAreNamed(t *testing.T) {
 	}
 }
 
-// The size of a subquery without a step is known only with the scrape interval.
+// TestSampleLimitStopsOnlyItsRule uses a subquery without a step, whose size is known only once the
+// scrape interval is known.
 func TestSampleLimitStopsOnlyItsRule(t *testing.T) {
 	t.Parallel()
-	all, err := read(t, `groups: [{name: g, rules: [
+	all, err := mustReadRules(t, `groups: [{name: g, rules: [
   {alert: Long, expr: 'max_over_time(vector(1)[20y:]) > 5'},
-  {alert: Down, expr: 'up{job="kafka"} == 0', annotations: {summary: '{{ query "max_over_time(vector(1)[365d:1s])" }}'}}]}]`).Evaluate(t.Context(), scraped(t))
+  {alert: Down, expr: 'up{job="kafka"} == 0', annotations: {summary: '{{ query "max_over_time(vector(1)[365d:1s])" }}'}}]}]`).Evaluate(t.Context(), scrapeIncident(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(all[0].Error, "too many samples") {
 		t.Errorf("got %+v, want the sample limit", all[0])
 	}
-	if a := all[1]; a.Caught() != 1 || !strings.Contains(a.Annotations["summary"], "too many samples") {
+	if a := all[1]; a.DetectedRuns() != 1 || !strings.Contains(a.Annotations["summary"], "too many samples") {
 		t.Errorf("got %+v, want a firing whose template reports the sample limit", a)
 	}
 }
 
-// BenchmarkRules reads and evaluates many rules. The time per rule does not grow with their number.
+// BenchmarkRules parses and evaluates many rules. The time per rule should not grow with the number
+// of rules.
 func BenchmarkRules(b *testing.B) {
-	run := runTrial(b, incident, "flow", &Rules{}, nil).run
+	run := simulateWithRules(b, incidentScenario, "flow", &Rules{}, nil).run
 	for _, shape := range []struct{ name, rule string }{
 		{"one group", "  - {alert: A%[1]d, for: 1m, expr: 'sum by (consumergroup) (kafka_consumergroup_lag) > %[1]d'}\n"},
 		{"recorded", "- name: g%[1]d\n  rules:\n  - {record: lag%[1]d, expr: sum(kafka_consumergroup_lag)}\n  - {alert: A%[1]d, expr: lag%[1]d > %[1]d}\n"},
@@ -60,7 +62,7 @@ func BenchmarkRules(b *testing.B) {
 						b.Fatal(problems[0])
 					}
 					all, err := rules.Evaluate(b.Context(), run)
-					if got := len(result.ByName(result.SumAlerts([][]result.Alert{all}))); err != nil || got != n {
+					if got := len(result.MergeAlertsByName(result.AggregateAlerts([][]result.Alert{all}))); err != nil || got != n {
 						b.Fatal(got, err)
 					}
 				}

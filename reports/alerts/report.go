@@ -17,23 +17,24 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 )
 
-// report has for each alerting rule an alert without a stream, and one for each stream that fired or was about to.
-func (e *evaluation) report(ctx context.Context, t *attribution) (all []result.Alert) {
+// buildAlerts returns one entry without a stream for each alerting rule, plus one for each stream
+// that fired or was about to fire.
+func (e *evaluation) buildAlerts(ctx context.Context, t *attribution) (all []result.Alert) {
 	_, faulted := e.exposition.FirstFault()
-	for _, w := range e.works {
+	for _, w := range e.evaluators {
 		if w.Alert == "" {
 			continue
 		}
-		s := sight{evaluation: e, failure: w.failure}
-		blind := s.blind(w.expr)
+		s := visibility{evaluation: e, errorText: w.errorText}
+		blind := s.lacksSeries(w.expr)
 		rule := result.Alert{
-			Rule: w.Alert, Number: w.number, Labels: maps.Clone(w.Labels), Runs: 1, Faulted: int(scrape.Flag(faulted)), For: result.Figure(time.Duration(w.For).Seconds()),
-			Unknown: s.unknown, Nearest: s.suggestions(), Blind: blind, Groups: s.groups, Error: s.failure, Times: []float64{math.NaN()}, Due: []float64{math.NaN()},
+			Rule: w.Alert, Number: w.number, Labels: maps.Clone(w.Labels), Runs: 1, Faulted: int(scrape.BoolToFloat(faulted)), For: result.Figure(time.Duration(w.For).Seconds()),
+			Unknown: s.unknownSelectors, Nearest: s.suggestions(), Blind: blind, Groups: s.readsGroupMetrics, Error: s.errorText, Times: []float64{math.NaN()}, Due: []float64{math.NaN()},
 		}
 		maps.DeleteFunc(rule.Labels, func(_, v string) bool { return strings.Contains(v, "{{") })
-		own := len(all)
+		ruleIndex := len(all)
 		all = append(all, rule)
-		pending := map[*stream][]*alert{}
+		pending := map[*alertStream][]*alert{}
 		for _, x := range w.active {
 			if !x.firing {
 				pending[x.stream] = append(pending[x.stream], x)
@@ -48,7 +49,7 @@ func (e *evaluation) report(ctx context.Context, t *attribution) (all []result.A
 			delete(a.Labels, model.AlertNameLabel)
 			switch {
 			case x.name == "":
-				all[own] = a
+				all[ruleIndex] = a
 			case a.Fired > 0 || !math.IsNaN(a.Due[0]):
 				all = append(all, a)
 			}
@@ -57,18 +58,18 @@ func (e *evaluation) report(ctx context.Context, t *attribution) (all []result.A
 	return all
 }
 
-// reportFirings fills in the first firing of a stream that a fault caused, and its false alarms.
-// False alarms that overlap count as one, as Alertmanager would send them together.
-func (w *work) reportFirings(ctx context.Context, a *result.Alert, s *stream, t *attribution) {
+// reportFirings records a stream's first firing caused by a fault, and its false alarms.
+// Overlapping false alarms count as one, because Alertmanager would send them together.
+func (w *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *alertStream, t *attribution) {
 	if len(s.episodes) == 0 {
 		return
 	}
 	first, _ := w.exposition.FirstFault()
-	shown, falseUntil := s.episodes[0], -2 // the last evaluation of the false alarms so far
+	shown, falseUntil := s.episodes[0], -2 // falseUntil is the last evaluation covered by a false alarm so far
 	for _, x := range s.episodes {
 		cause, trouble := t.classify(w, x)
 		if !slices.ContainsFunc(a.Instances, func(i result.AlertInstance) bool { return i.Cause == cause }) {
-			instance := w.instance(x.alert, cause)
+			instance := w.alertInstance(x.alert, cause)
 			instance.Trouble = trouble
 			a.Instances = append(a.Instances, instance)
 		}
@@ -78,23 +79,23 @@ func (w *work) reportFirings(ctx context.Context, a *result.Alert, s *stream, t 
 				a.False++
 			}
 			if x.to > falseUntil {
-				a.FalseTime += result.Figure(time.Duration(w.lasted(max(x.from, falseUntil+1), x.to+1)).Seconds())
+				a.FalseTime += result.Figure(time.Duration(w.timeBetween(max(x.from, falseUntil+1), x.to+1)).Seconds())
 				falseUntil = x.to
 			}
 		case cause == result.CausedByFault && math.IsNaN(a.Times[0]):
-			a.Times[0], shown = (w.since(x.from) - first).Seconds(), x
+			a.Times[0], shown = (w.elapsedAt(x.from) - first).Seconds(), x
 		}
 	}
 	a.Fired, a.Labels = 1, s.labels
-	a.Annotations = w.annotate(ctx, promql.Sample{Metric: shown.alert.sample.Metric, T: w.instants.at(shown.from), F: shown.value})
+	a.Annotations = w.expandAnnotations(ctx, promql.Sample{Metric: shown.alert.sample.Metric, T: w.evalTimes.timeAt(shown.from), F: shown.value})
 }
 
-// reportPending fills in the first alert of a stream that a fault had made pending when the load ended.
-func (w *work) reportPending(a *result.Alert, pending []*alert, t *attribution) {
+// reportPending records a stream's first alert that a fault had made pending when the load ended.
+func (w *ruleEvaluator) reportPending(a *result.Alert, pending []*alert, t *attribution) {
 	first, _ := w.exposition.FirstFault()
-	for _, x := range pending { // in the order in which they became pending
-		if due := x.since + w.holds(); t.cause(w, x, x.since, due) == result.CausedByFault {
-			a.Due[0], a.Instances = (w.since(due) - first).Seconds(), append(a.Instances, w.instance(x, result.PendingAfterFault))
+	for _, x := range pending { // in the order in which the alerts became pending
+		if due := x.activeSince + w.pendingEvalCount(); t.cause(w, x, x.activeSince, due) == result.CausedByFault {
+			a.Due[0], a.Instances = (w.elapsedAt(due) - first).Seconds(), append(a.Instances, w.alertInstance(x, result.PendingAfterFault))
 			if a.Fired == 0 {
 				a.Labels = x.labels.Map()
 			}
@@ -103,104 +104,108 @@ func (w *work) reportPending(a *result.Alert, pending []*alert, t *attribution) 
 	}
 }
 
-// A sight is what a rule sees of a run, through the rules whose series it reads too.
-type sight struct {
+// A visibility records which of a rule's input series exist in a run, including the inputs of the
+// recording rules that it reads.
+type visibility struct {
 	*evaluation
-	unknown []string
-	groups  bool
-	failure string
-	inRate  bool // the current selector is the argument of a function for counters
+	unknownSelectors  []string
+	readsGroupMetrics bool
+	errorText         string
+	inRateCall        bool // the current selector is the argument of rate, irate or increase
 }
 
-// A feedSight is what the rules of a feed see.
-type feedSight struct {
-	sight
-	sees  bool // one of them is not blind
-	wrote bool // one of them has recorded a series
+// A sourceVisibility is the combined visibility of the rules in a ruleSource.
+type sourceVisibility struct {
+	visibility
+	hasInput  bool // at least one of the rules has the series that it needs
+	hasOutput bool // at least one of the rules has recorded a series
 }
 
-// blind reports whether an expression says nothing about the cluster, for lack of series.
-func (s *sight) blind(node parser.Node) bool {
+// lacksSeries reports whether an expression cannot reflect the cluster's state because series that
+// it needs do not exist.
+func (s *visibility) lacksSeries(node parser.Node) bool {
 	switch n := node.(type) {
 	case *parser.VectorSelector:
-		return s.blindSelector(n)
+		return s.selectorLacksSeries(n)
 	case *parser.Call:
-		s.inRate = slices.Contains([]string{"rate", "irate", "increase"}, n.Func.Name)
-		defer func() { s.inRate = false }()
+		s.inRateCall = slices.Contains([]string{"rate", "irate", "increase"}, n.Func.Name)
+		defer func() { s.inRateCall = false }()
 	}
 	var blind []bool
 	for _, child := range parser.Children(node) {
-		blind = append(blind, s.blind(child))
+		blind = append(blind, s.lacksSeries(child))
 	}
-	if b, is := node.(*parser.BinaryExpr); is && b.Op == parser.LOR {
-		return blind[0] && (blind[1] || len(parser.ExtractSelectors(b.RHS)) == 0) // x or vector(0)
-	} else if is && b.Op == parser.LUNLESS {
+	if b, ok := node.(*parser.BinaryExpr); ok && b.Op == parser.LOR {
+		return blind[0] && (blind[1] || len(parser.ExtractSelectors(b.RHS)) == 0) // a constant fallback, as in x or vector(0), does not count as data
+	} else if ok && b.Op == parser.LUNLESS {
 		return blind[0]
 	}
 	return slices.Contains(blind, true)
 }
 
-func (s *sight) blindSelector(v *parser.VectorSelector) bool {
-	s.groups = s.groups || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.Family) bool { return f.Groups })
-	if f := s.feeds[v]; len(f.writers) > 0 {
-		through := s.lookThrough(f)
-		s.groups, s.failure = s.groups || through.groups, cmp.Or(s.failure, through.failure)
-		s.addUnknown(through.unknown...)
-		if !through.sees || !through.wrote {
-			return !through.sees // blind for what the rules that record it lack
+func (s *visibility) selectorLacksSeries(v *parser.VectorSelector) bool {
+	s.readsGroupMetrics = s.readsGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.Family) bool { return f.Groups })
+	if f := s.sources[v]; len(f.writers) > 0 {
+		source := s.visibilityOf(f)
+		s.readsGroupMetrics, s.errorText = s.readsGroupMetrics || source.readsGroupMetrics, cmp.Or(s.errorText, source.errorText)
+		s.addUnknown(source.unknownSelectors...)
+		if !source.hasInput || !source.hasOutput {
+			return !source.hasInput // the recording rules' missing inputs are already listed
 		}
 	}
-	// A rule that compares this counter with a threshold was written for the fraction of the same name.
-	isMisread := strings.EqualFold(v.Name, scrape.IdleTimeCounter) && !s.inRate && len(s.feeds[v].writers) == 0
+	// A rule that compares this counter with a threshold was written for the idle ratio of the same
+	// name.
+	isMisread := strings.EqualFold(v.Name, scrape.IdleTimeCounter) && !s.inRateCall && len(s.sources[v].writers) == 0
 	if !isMisread && len(s.find(v.LabelMatchers)) > 0 {
 		return false
 	}
 	text := (&parser.VectorSelector{Name: v.Name, LabelMatchers: v.LabelMatchers}).String()
-	if _, known := s.nearest[text]; isMisread {
-		s.nearest[text] = []string{"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate"}
-	} else if !known && len(s.nearest) < maxSelectorsSuggested {
-		s.nearest[text] = s.nearestSeries(v.LabelMatchers)
+	if _, known := s.similarSeries[text]; isMisread {
+		s.similarSeries[text] = []string{"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate"}
+	} else if !known && len(s.similarSeries) < maxSelectorsSuggested {
+		s.similarSeries[text] = s.nearestSeries(v.LabelMatchers)
 	}
 	s.addUnknown(text)
 	return true
 }
 
-// lookThrough examines the rules of a feed, once for all rules that read it.
-func (e *evaluation) lookThrough(f *feed) *feedSight {
-	if known := e.feedSights[f]; known != nil {
+// visibilityOf returns the visibility of a ruleSource. The result is cached for all rules that read
+// the source.
+func (e *evaluation) visibilityOf(f *ruleSource) *sourceVisibility {
+	if known := e.sourceVisibility[f]; known != nil {
 		return known
 	}
-	e.feedSights[f] = &feedSight{sees: true} // for rules that read their own output
-	through := &feedSight{sight: sight{evaluation: e}}
+	e.sourceVisibility[f] = &sourceVisibility{hasInput: true} // ends the recursion for rules that read their own output
+	source := &sourceVisibility{visibility: visibility{evaluation: e}}
 	for _, x := range f.writers {
-		w := e.works[x.index]
+		w := e.evaluators[x.index]
 		if w.Alert != "" {
-			through.sees = true
+			source.hasInput = true
 			continue
 		}
-		through.failure, through.wrote = cmp.Or(through.failure, w.failure), through.wrote || len(w.pen.all) > 0
-		through.sees = !through.blind(w.expr) || through.sees
+		source.errorText, source.hasOutput = cmp.Or(source.errorText, w.errorText), source.hasOutput || len(w.writer.all) > 0
+		source.hasInput = !source.lacksSeries(w.expr) || source.hasInput
 	}
-	e.feedSights[f] = through
-	return through
+	e.sourceVisibility[f] = source
+	return source
 }
 
-func (s *sight) addUnknown(selectors ...string) {
+func (s *visibility) addUnknown(selectors ...string) {
 	for _, text := range selectors {
-		if !slices.Contains(s.unknown, text) {
-			s.unknown = append(s.unknown, text)
+		if !slices.Contains(s.unknownSelectors, text) {
+			s.unknownSelectors = append(s.unknownSelectors, text)
 		}
 	}
 }
 
-// suggestions returns the nearest series of the unknown selectors that have any.
-func (s *sight) suggestions() (all map[string][]string) {
-	for _, text := range s.unknown {
-		if len(s.nearest[text]) > 0 {
+// suggestions returns similar existing series for each unknown selector that has any.
+func (s *visibility) suggestions() (all map[string][]string) {
+	for _, text := range s.unknownSelectors {
+		if len(s.similarSeries[text]) > 0 {
 			if all == nil {
 				all = map[string][]string{}
 			}
-			all[text] = s.nearest[text]
+			all[text] = s.similarSeries[text]
 		}
 	}
 	return all

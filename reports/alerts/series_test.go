@@ -14,15 +14,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// An expectation is the value of an expression at every scrape from one second of a run to another.
+// An expectation is the value that an expression must have at every scrape in a time range, given
+// in seconds since the start of the run.
 type expectation struct {
 	expr     string
 	from, to int
-	want     float64 // NaN: the expression returns nothing
+	want     float64 // NaN if the expression must return nothing
 }
 
 // checkSeries simulates one run in each of the given models and checks the expectations.
-func checkSeries(t *testing.T, planes []string, scenario string, expectations ...expectation) {
+func checkSeries(t *testing.T, modelNames []string, scenario string, expectations ...expectation) {
 	t.Helper()
 	spec, problems := scenarios.Parse("series", []byte("scenario: series\nreplications: 1\n"+scenario), nil)
 	if len(problems) > 0 {
@@ -32,19 +33,19 @@ func checkSeries(t *testing.T, planes []string, scenario string, expectations ..
 	for _, x := range expectations {
 		expressions = append(expressions, x.expr)
 	}
-	for _, plane := range planes {
+	for _, model := range modelNames {
 		check := func(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
-			values, err := Values(ctx, run, expressions)
+			values, err := MaxValues(ctx, run, expressions)
 			for i, x := range expectations[:len(values)] {
-				from, to := max(run.From(time.Duration(x.from)*time.Second), 1), min(run.From(time.Duration(x.to)*time.Second), run.Count)
+				from, to := max(run.FirstScrapeFrom(time.Duration(x.from)*time.Second), 1), min(run.FirstScrapeFrom(time.Duration(x.to)*time.Second), run.Count)
 				got := values[i][from-1 : to-1] // values start at scrape 1
 				if len(got) == 0 || slices.ContainsFunc(got, func(v float64) bool { return v != x.want && (!math.IsNaN(v) || !math.IsNaN(x.want)) }) {
-					t.Errorf("%s model: %s from %d s to %d s is %v, want %v", plane, x.expr, x.from, x.to, got, x.want)
+					t.Errorf("%s model: %s from %d s to %d s is %v, want %v", model, x.expr, x.from, x.to, got, x.want)
 				}
 			}
 			return nil, err
 		}
-		if _, err := models.Simulate(t.Context(), spec, models.Options{Plane: plane, Workers: 1, Incidents: 1, Alerts: check}); err != nil {
+		if _, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1, IncidentSamples: 1, EvaluateAlerts: check}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -63,10 +64,11 @@ consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 5 
 	exporterSeries = `count({job="kafka-exporter", __name__!="up"}) > bool 0`
 )
 
-// The first scrape after the fault at 30 s is between 30 s and 45 s. It and the next scrape time out.
-// The third one succeeds, because the request has timed out after 30 s and the broker is fenced.
+// TestExporterHangsOnAnUnresponsiveBroker injects a fault at 30 s, so the first scrape after it is
+// between 30 s and 45 s. That scrape and the next time out. The third succeeds, because the
+// exporter's request has timed out after 30 s and the broker is fenced.
 func TestExporterHangsOnAnUnresponsiveBroker(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, kind := range []string{"broker_pause", "machine_loss"} {
 		checkSeries(t, bothModels(), "duration: 2 min\n"+ordersTopic+ordersClients+"faults: [{at: 30 s, kind: "+kind+", target: broker 2, duration: 80 s}]",
@@ -81,23 +83,25 @@ func TestExporterHangsOnAnUnresponsiveBroker(t *testing.T) {
 	}
 }
 
-// The exporter is a client. A broker that only clients cannot reach is never fenced, so the hang lasts.
-func TestExporterAndNetworkPartitions(t *testing.T) {
-	effort.Slow(t)
+// TestExporterHangsWhenPartitionedFromBroker treats the exporter as a client. A broker that only
+// clients cannot reach is never fenced, so the exporter keeps hanging.
+func TestExporterHangsWhenPartitionedFromBroker(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	cut := func(others string) string {
+	partitionFrom := func(others string) string {
 		return "duration: 150 s\n" + ordersTopic + ordersClients + "faults: [{at: 30 s, kind: partition, duration: 90 s, between: [[broker 2], [" + others + "]]}]"
 	}
 	const servers = "broker 1, broker 3, controller 101, controller 102, controller 103"
-	checkSeries(t, []string{"batch"}, cut("clients"), expectation{exporterUp, 31, 110, 0}, expectation{exporterUp, 121, 150, 1}, expectation{"kminion_exporter_up", 31, 120, 0})
-	checkSeries(t, []string{"batch"}, cut("clients, "+servers), expectation{exporterUp, 31, 60, 0}, expectation{exporterUp, 61, 150, 1})
-	checkSeries(t, []string{"batch"}, cut(servers), expectation{exporterUp, 0, 150, 1})
+	checkSeries(t, []string{"batch"}, partitionFrom("clients"), expectation{exporterUp, 31, 110, 0}, expectation{exporterUp, 121, 150, 1}, expectation{"kminion_exporter_up", 31, 120, 0})
+	checkSeries(t, []string{"batch"}, partitionFrom("clients, "+servers), expectation{exporterUp, 31, 60, 0}, expectation{exporterUp, 61, 150, 1})
+	checkSeries(t, []string{"batch"}, partitionFrom(servers), expectation{exporterUp, 0, 150, 1})
 }
 
-// A crashed broker refuses connections, so the exporter does not hang. The broker is fenced 9 s after
-// its last heartbeat, and leaves the ISRs of 3 partitions of orders and 50 of __consumer_offsets.
-func TestSeriesOfABrokerCrash(t *testing.T) {
-	effort.Slow(t)
+// TestSeriesDuringBrokerCrash checks that the exporter does not hang, because a crashed broker
+// refuses connections. The broker is fenced 9 s after its last heartbeat and leaves the ISRs of 3
+// partitions of orders and 50 of __consumer_offsets.
+func TestSeriesDuringBrokerCrash(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const brokers, exporter = "sum(kafka_server_replicamanager_underreplicatedpartitions)", "sum(kafka_topic_partition_under_replicated_partition)"
 	checkSeries(t, bothModels(), "duration: 150 s\nscrape: {interval: 2 s}\n"+ordersTopic+ordersClients+"faults: [{at: 30 s, kind: broker_crash, target: broker 2, duration: 50 s}]",
@@ -116,9 +120,10 @@ func TestSeriesOfABrokerCrash(t *testing.T) {
 	)
 }
 
-// Each of three brokers receives about 200 MB at 1 MB/s, which takes longer than the run.
+// TestOnlyTheExporterCountsAReassignmentAsUnderReplication moves about 200 MB to each of three
+// brokers at 1 MB/s, which takes longer than the run.
 func TestOnlyTheExporterCountsAReassignmentAsUnderReplication(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	checkSeries(t, bothModels(), `duration: 100 s
 cluster: {brokers: 4, controllers: 3}
@@ -133,9 +138,10 @@ faults: [{at: 45 s, kind: reassign, topics: [orders], to: [2, 3, 4], throttle: 1
 	)
 }
 
-// Removing a broker moves its partitions of the internal topics too.
+// TestInternalTopicsLeaveARemovedBroker checks that removing a broker also reassigns its partitions
+// of the internal topics.
 func TestInternalTopicsLeaveARemovedBroker(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	checkSeries(t, bothModels(), `duration: 90 s
 cluster: {brokers: 4, controllers: 3}
@@ -149,7 +155,7 @@ faults: [{at: 20 s, kind: remove_broker, target: broker 4}]
 }
 
 func TestExportersDoNotSeeTheMembersOfAKIP848Group(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	checkSeries(t, bothModels(), "duration: 90 s\n"+ordersTopic+`producers: [{name: checkout, topic: orders, rate: 10/s, record_size: 1 KiB}]
 consumers: [{group: new, topics: [orders], members: 2, protocol: consumer, processing: {time: 5 ms}}, {group: old, topics: [orders], members: 2, processing: {time: 5 ms}}]`,
@@ -160,9 +166,10 @@ consumers: [{group: new, topics: [orders], members: 2, protocol: consumer, proce
 	)
 }
 
-// 70 s of overload lower the mean of eight days by 0.0001 at most. After a restart, they dominate it.
+// TestRequestHandlerIdleIsTheMeanSinceTheStart checks that 70 s of overload lower an eight-day mean
+// by at most 0.0001, but dominate the mean after a broker restart.
 func TestRequestHandlerIdleIsTheMeanSinceTheStart(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const scenario = `duration: 2 min
 cluster: {brokers: 3, config: {num.io.threads: 1}}
@@ -176,10 +183,11 @@ faults:
 	checkSeries(t, []string{"batch"}, scenario+"  - {at: 20 s, kind: broker_crash, target: broker 2, duration: 10 s}", expectation{busy, 100, 120, 1})
 }
 
-// With one replica left and min.insync.replicas=2, the high watermark stops. The leader still appends
-// the 50 records per second with acks=1, and rejects the 20 with acks=all.
+// TestMessagesInCountsAppends leaves one replica with min.insync.replicas=2, so the high watermark
+// stalls. The leader still appends the 50 records per second with acks=1, and rejects the 20 with
+// acks=all.
 func TestMessagesInCountsAppends(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const rate = `sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="orders"}[1m]))`
 	checkSeries(t, bothModels(), "duration: 170 s\n"+ordersTopic+`producers:

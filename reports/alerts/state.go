@@ -17,71 +17,75 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// alertsName is the series that has a 1 for each alert that is pending or firing.
-const alertsName = "ALERTS"
+// alertsMetricName is the metric that has the value 1 for each pending or firing alert.
+const alertsMetricName = "ALERTS"
 
-var errTwice = errors.New("two series have the same labels once the rule has set its own")
+var errDuplicateLabels = errors.New("two series have the same labels once the rule has set its own")
 
-// A state is that of an alerting rule.
-type state struct {
-	named   map[string]*alert // by their labels
-	active  []*alert
-	streams []*stream
-	byName  map[string]*stream
+// An alertingState holds the alerts of one alerting rule.
+type alertingState struct {
+	alertsByLabels map[string]*alert // keyed by the encoded label set
+	active         []*alert
+	streams        []*alertStream
+	streamsByName  map[string]*alertStream
 }
 
-// An alert is one set of labels of a rule.
+// An alert is one instance of an alerting rule, identified by its labels.
 type alert struct {
 	labels labels.Labels
-	// identity matches it with an alert of another run: its labels, except those that print a number
-	// which changes between evaluations.
-	identity string
-	episode  int           // its latest one in its stream, from 1
-	sample   promql.Sample // that the expression last returned for it
-	stream   *stream
-	seen     int // the evaluation of that, from 1
-	// While it is active: since which evaluation, and which was the first to miss it, from 1; 0: the last one has not.
-	active, firing bool
-	since, missed  int
+	// identity matches the alert with the same alert in another run. It consists of the labels,
+	// except those containing a number that changes between evaluations.
+	identity      string
+	episodeNumber int           // 1-based index of the alert's latest episode in its stream
+	sample        promql.Sample // latest sample that the expression returned for the alert
+	stream        *alertStream
+	lastSeenEval  int // 1-based index of the last evaluation that returned the alert
+	// An active alert is pending or firing. activeSince is the evaluation at which it became
+	// active. firstMissedEval is the 1-based index of the first evaluation that stopped returning
+	// it, or 0 if the latest one returned it.
+	active, firing               bool
+	activeSince, firstMissedEval int
 }
 
-// A stream is the alerts of a rule for one cluster, topic or group, which Alertmanager would send as one.
-type stream struct {
+// An alertStream holds a rule's alerts for one cluster, topic or group, which Alertmanager would
+// group into one notification.
+type alertStream struct {
 	name     string
-	labels   map[string]string // that all of them share that have fired
-	episodes []episode         // in the order of their start
+	labels   map[string]string // labels shared by all alerts of the stream that have fired
+	episodes []firingEpisode   // ordered by start time
 }
 
-// An episode is a time in which an alert fired. It has evaluations, with both ends.
-type episode struct {
-	alert             *alert
-	pending, from, to int
-	value             float64 // when it began to fire
+// A firingEpisode is a period during which an alert fired. Its bounds are inclusive evaluation
+// indexes.
+type firingEpisode struct {
+	alert                  *alert
+	pendingSince, from, to int
+	value                  float64 // value of the expression when the alert started firing
 }
 
-// step takes what the expression has returned at evaluation k. known has the alerts of the answer's series, as far
-// as they are the same at each evaluation.
-func (w *work) step(ctx context.Context, k int, m promql.Matrix, known []*alert, present []int, values []float64) error {
+// updateAlerts applies the result of evaluation k to the rule's alerts. known caches the alert of
+// each result series whose labels are the same at every evaluation.
+func (w *ruleEvaluator) updateAlerts(ctx context.Context, k int, m promql.Matrix, known []*alert, present []int, values []float64) error {
 	found := make([]*alert, len(present))
 	for i, s := range present {
-		sample := promql.Sample{Metric: m[s].Metric, T: w.instants.at(k), F: values[i]}
+		sample := promql.Sample{Metric: m[s].Metric, T: w.evalTimes.timeAt(k), F: values[i]}
 		if found[i] = known[s]; found[i] == nil {
-			var lasting bool
-			if found[i], lasting = w.alertOf(ctx, sample); lasting {
+			var isStable bool
+			if found[i], isStable = w.alertOf(ctx, sample); isStable {
 				known[s] = found[i]
 			}
 		}
-		if found[i].seen == k+1 {
-			return errTwice
+		if found[i].lastSeenEval == k+1 {
+			return errDuplicateLabels
 		}
-		found[i].seen, found[i].sample = k+1, sample
+		found[i].lastSeenEval, found[i].sample = k+1, sample
 	}
 	for _, a := range found {
-		if a.missed = 0; !a.active {
-			a.active, a.since, w.active = true, k, append(w.active, a)
+		if a.firstMissedEval = 0; !a.active {
+			a.active, a.activeSince, w.active = true, k, append(w.active, a)
 		}
 	}
-	w.active = slices.DeleteFunc(w.active, func(a *alert) bool { return w.resolves(a, k) })
+	w.active = slices.DeleteFunc(w.active, func(a *alert) bool { return w.tryResolve(a, k) })
 	if n := len(w.active); w.limit > 0 && n > w.limit {
 		for _, a := range w.active {
 			a.active, a.firing = false, false
@@ -90,84 +94,87 @@ func (w *work) step(ctx context.Context, k int, m promql.Matrix, known []*alert,
 		return fmt.Errorf("%d alerts are more than the group's limit of %d", n, w.limit)
 	}
 	for _, a := range w.active {
-		w.hold(a, k)
+		w.updateActiveAlert(a, k)
 	}
 	return nil
 }
 
-// lasted is the time from one evaluation to another.
-func (w *work) lasted(from, to int) model.Duration {
-	return model.Duration(time.Duration(int64(to-from)*w.instants.step) * time.Millisecond)
+// timeBetween returns the time between two evaluations.
+func (w *ruleEvaluator) timeBetween(from, to int) model.Duration {
+	return model.Duration(time.Duration(int64(to-from)*w.evalTimes.step) * time.Millisecond)
 }
 
-// resolves ends an alert that the expression has not returned, unless keep_firing_for keeps it.
-func (w *work) resolves(a *alert, k int) bool {
-	if a.seen == k+1 {
+// tryResolve resolves an alert that evaluation k did not return, unless keep_firing_for keeps it
+// firing. It reports whether the alert was resolved.
+func (w *ruleEvaluator) tryResolve(a *alert, k int) bool {
+	if a.lastSeenEval == k+1 {
 		return false
 	}
-	if a.missed == 0 {
-		a.missed = k + 1
+	if a.firstMissedEval == 0 {
+		a.firstMissedEval = k + 1
 	}
-	if !a.firing || w.lasted(a.missed-1, k) >= w.KeepFiringFor {
+	if !a.firing || w.timeBetween(a.firstMissedEval-1, k) >= w.KeepFiringFor {
 		a.active, a.firing = false, false
 	}
 	return !a.active
 }
 
-// hold lets an active alert be pending or fire at an evaluation.
-func (w *work) hold(a *alert, k int) {
-	word, s := "pending", a.stream
-	if w.lasted(a.since, k) >= w.For {
+// updateActiveAlert keeps an active alert pending or firing at evaluation k, and starts or extends
+// its firing episode.
+func (w *ruleEvaluator) updateActiveAlert(a *alert, k int) {
+	alertState, s := "pending", a.stream
+	if w.timeBetween(a.activeSince, k) >= w.For {
 		if !a.firing {
 			if a.firing = true; s.labels == nil {
 				s.labels = a.labels.Map()
 			}
 			s.labels = result.SharedLabels(s.labels, a.labels.Map())
-			s.episodes = append(s.episodes, episode{alert: a, pending: a.since, from: k, value: a.sample.F})
-			a.episode = len(s.episodes)
+			s.episodes = append(s.episodes, firingEpisode{alert: a, pendingSince: a.activeSince, from: k, value: a.sample.F})
+			a.episodeNumber = len(s.episodes)
 		}
-		word, s.episodes[a.episode-1].to = "firing", k
+		alertState, s.episodes[a.episodeNumber-1].to = "firing", k
 	}
-	if w.pen != nil {
-		w.pen.write(labels.NewBuilder(a.labels).Set(model.MetricNameLabel, alertsName).Set("alertstate", word).Labels(), k, 1)
+	if w.writer != nil {
+		w.writer.write(labels.NewBuilder(a.labels).Set(model.MetricNameLabel, alertsMetricName).Set("alertstate", alertState).Labels(), k, 1)
 	}
 }
 
-// alertOf finds the alert of a sample, and reports whether all samples of its series have that one.
-func (w *work) alertOf(ctx context.Context, sample promql.Sample) (a *alert, lasting bool) {
+// alertOf returns the alert for a sample and reports whether all samples of that series map to the
+// same alert.
+func (w *ruleEvaluator) alertOf(ctx context.Context, sample promql.Sample) (a *alert, isStable bool) {
 	b := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel)
-	lasting = true
-	var numbers []string               // labels
+	isStable = true
+	var numericLabels []string         // names of the labels whose values contain changing numbers
 	for name, text := range w.Labels { // order: numbers is a set
-		value := w.expand(ctx, text, sample)
+		value := w.expandTemplate(ctx, text, sample)
 		b.Set(name, value)
 		if isVolatile(text) {
-			if lasting = false; strings.ContainsAny(value, "0123456789") {
-				numbers = append(numbers, name)
+			if isStable = false; strings.ContainsAny(value, "0123456789") {
+				numericLabels = append(numericLabels, name)
 			}
 		}
 	}
 	all := b.Set(model.AlertNameLabel, w.Alert).Labels()
 	key := string(all.Bytes(nil))
-	if w.named == nil {
-		w.named, w.byName = map[string]*alert{}, map[string]*stream{}
+	if w.alertsByLabels == nil {
+		w.alertsByLabels, w.streamsByName = map[string]*alert{}, map[string]*alertStream{}
 	}
-	if w.named[key] == nil {
-		w.named[key] = &alert{labels: all, identity: key, stream: w.streamOf(all)}
-		if len(numbers) > 0 {
-			w.named[key].identity = string(b.Del(numbers...).Labels().Bytes(nil))
+	if w.alertsByLabels[key] == nil {
+		w.alertsByLabels[key] = &alert{labels: all, identity: key, stream: w.streamOf(all)}
+		if len(numericLabels) > 0 {
+			w.alertsByLabels[key].identity = string(b.Del(numericLabels...).Labels().Bytes(nil))
 		}
 	}
-	return w.named[key], lasting
+	return w.alertsByLabels[key], isStable
 }
 
-// isVolatile reports whether a label's template may give another value at each evaluation.
+// isVolatile reports whether a label's template may yield a different value at each evaluation.
 func isVolatile(text string) bool {
 	return strings.Contains(text, "{{") &&
 		slices.ContainsFunc([]string{"$value", ".Value", "query", "now"}, func(word string) bool { return strings.Contains(text, word) })
 }
 
-func (w *work) streamOf(all labels.Labels) *stream {
+func (w *ruleEvaluator) streamOf(all labels.Labels) *alertStream {
 	var parts []string
 	for _, name := range w.streamLabels {
 		if v := all.Get(name); v != "" {
@@ -175,29 +182,30 @@ func (w *work) streamOf(all labels.Labels) *stream {
 		}
 	}
 	name := strings.Join(parts, ",")
-	if w.byName[name] == nil {
-		w.byName[name] = &stream{name: name}
-		w.streams = append(w.streams, w.byName[name])
+	if w.streamsByName[name] == nil {
+		w.streamsByName[name] = &alertStream{name: name}
+		w.streams = append(w.streams, w.streamsByName[name])
 	}
-	return w.byName[name]
+	return w.streamsByName[name]
 }
 
-func (w *work) annotate(ctx context.Context, sample promql.Sample) map[string]string {
+func (w *ruleEvaluator) expandAnnotations(ctx context.Context, sample promql.Sample) map[string]string {
 	all := map[string]string{}
 	for name, text := range w.Annotations {
-		all[name] = w.expand(ctx, text, sample)
+		all[name] = w.expandTemplate(ctx, text, sample)
 	}
 	return all
 }
 
-// expand fills in a template, with the variables of Prometheus' manual ("Template reference").
-func (w *work) expand(ctx context.Context, text string, sample promql.Sample) string {
+// expandTemplate expands a label or annotation template, with the variables listed under "Template
+// reference" in the Prometheus manual.
+func (w *ruleEvaluator) expandTemplate(ctx context.Context, text string, sample promql.Sample) string {
 	if !strings.Contains(text, "{{") {
 		return text
 	}
 	const variables = "{{$value := .Value}}{{$labels := .Labels}}{{$externalURL := .ExternalURL}}{{$externalLabels := .ExternalLabels}}"
 	data := template.AlertTemplateData(sample.Metric.Map(), nil, "", sample)
-	expanded, err := template.NewTemplateExpander(ctx, variables+text, w.Alert, data, model.Time(sample.T), w.instant, &url.URL{}, nil).Expand()
+	expanded, err := template.NewTemplateExpander(ctx, variables+text, w.Alert, data, model.Time(sample.T), w.queryInstant, &url.URL{}, nil).Expand()
 	if err != nil {
 		return fmt.Sprintf("<error expanding template: %v>", err)
 	}

@@ -19,31 +19,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A grid is instants of Prometheus' clock, in its milliseconds: zero + k·step.
-type grid struct{ zero, step int64 }
+// A timeGrid is a sequence of evenly spaced Prometheus timestamps in milliseconds: zero + k·step.
+type timeGrid struct{ zero, step int64 }
 
-func (g grid) at(k int) int64 { return g.zero + int64(k)*g.step }
+func (g timeGrid) timeAt(k int) int64 { return g.zero + int64(k)*g.step }
 
-// from is the first instant at a time or after it.
-func (g grid) from(t int64) int { return int(math.Ceil(float64(t-g.zero) / float64(g.step))) }
+// indexAtOrAfter returns the index of the first grid point at or after time t.
+func (g timeGrid) indexAtOrAfter(t int64) int {
+	return int(math.Ceil(float64(t-g.zero) / float64(g.step)))
+}
 
-// A series has a value at each instant of a grid, or the marker with which Prometheus says that it has gone.
+// A series has a value or a Prometheus staleness marker at each point of a time grid.
 type series struct {
 	labels labels.Labels
-	grid
+	timeGrid
 	first, end int
 	scraped    scrape.Line
-	written    []float64 // instead, by a rule
-	recent     *ring     // of what was scraped; nil: that takes no time to find
+	written    []float64   // values written by a rule; nil for a scraped series
+	cache      *valueCache // recently read scraped values; nil if they are cheap to look up
 }
 
-// A ring has the values that were last read of a line, as one rule after the other reads the same.
-type ring struct {
+// A valueCache is a ring buffer of the most recently read values of a scraped series. Consecutive
+// rules tend to read the same values.
+type valueCache struct {
 	from, to int
-	values   [2 * 256]float64 // a window, and what rules look back
+	values   [2 * 256]float64 // room for evalsPerQuery values plus the rules' lookback
 }
 
-func (r *ring) at(l *scrape.Line, k int) float64 {
+func (r *valueCache) at(l *scrape.Line, k int) float64 {
 	v := &r.values[uint(k)%uint(len(r.values))]
 	switch {
 	case k >= r.from && k < r.to:
@@ -62,8 +65,8 @@ func (s *series) value(k int) float64 {
 		return s.written[k-s.first]
 	}
 	var v float64
-	if s.recent != nil {
-		v = s.recent.at(&s.scraped, k)
+	if s.cache != nil {
+		v = s.cache.at(&s.scraped, k)
 	} else {
 		v = s.scraped.At(k)
 	}
@@ -77,74 +80,76 @@ func (s *series) value(k int) float64 {
 func (s *series) Labels() labels.Labels { return s.labels }
 
 // Iterator implements storage.Series.
-func (p *part) Iterator(chunkenc.Iterator) chunkenc.Iterator {
-	if p.recent == nil && p.written == nil && !p.scraped.Steady(p.first, p.end) {
-		p.recent = &ring{}
+func (p *seriesView) Iterator(chunkenc.Iterator) chunkenc.Iterator {
+	if p.cache == nil && p.written == nil && !p.scraped.IsConstant(p.first, p.end) {
+		p.cache = &valueCache{}
 	}
-	return &cursor{Iterator: chunkenc.NewNopIterator(), series: p.series, k: max(p.first, p.from(p.since)) - 1}
+	return &sampleIterator{Iterator: chunkenc.NewNopIterator(), series: p.series, index: max(p.first, p.indexAtOrAfter(p.minTime)) - 1}
 }
 
-// A part is a series from a time on.
-type part struct {
+// A seriesView is the part of a series from minTime onwards.
+type seriesView struct {
 	*series
-	since int64
+	minTime int64
 }
 
-// A cursor goes through a series. What concerns histograms is left to the iterator of nothing.
-type cursor struct {
+// A sampleIterator iterates over a series. The embedded no-op iterator supplies the histogram
+// methods.
+type sampleIterator struct {
 	chunkenc.Iterator
 	series *series
-	k      int
+	index  int
 }
 
-func (c *cursor) Next() chunkenc.ValueType { return c.moveTo(c.k + 1) }
+func (c *sampleIterator) Next() chunkenc.ValueType { return c.moveTo(c.index + 1) }
 
 //nolint:govet // the signature is Prometheus'
-func (c *cursor) Seek(t int64) chunkenc.ValueType {
-	return c.moveTo(max(c.k, c.series.first, c.series.from(t)))
+func (c *sampleIterator) Seek(t int64) chunkenc.ValueType {
+	return c.moveTo(max(c.index, c.series.first, c.series.indexAtOrAfter(t)))
 }
 
-func (c *cursor) moveTo(k int) chunkenc.ValueType {
-	if c.k = k; k >= c.series.end {
+func (c *sampleIterator) moveTo(k int) chunkenc.ValueType {
+	if c.index = k; k >= c.series.end {
 		return chunkenc.ValNone
 	}
 	return chunkenc.ValFloat
 }
 
-func (c *cursor) At() (int64, float64) { return c.AtT(), c.series.value(c.k) }
-func (c *cursor) AtT() int64           { return c.series.at(c.k) }
+func (c *sampleIterator) At() (int64, float64) { return c.AtT(), c.series.value(c.index) }
+func (c *sampleIterator) AtT() int64           { return c.series.timeAt(c.index) }
 
-// A store is the storage of one run's Prometheus: the scrapes, and what rules have written.
+// A store is the Prometheus storage for one run. It holds the scraped series and the series written
+// by rules.
 type store struct {
-	storage.Querier // of nothing, for what no rule asks
+	storage.Querier // no-op implementation of the methods that rules never call
 	exposition      *scrape.Exposition
-	scrapes         grid
-	first           int // scrape
+	scrapes         timeGrid
+	firstScrape     int // index of the earliest scrape
 	families        []scrape.Family
 	aliases         []scrape.Family
-	recorded        map[string][]*rule   // recording rules, by the name that they write
-	scraped         map[string][]*series // by metric name; filled when a rule first selects it
-	matched         map[string][]*series // of them, by selector
+	recorded        map[string][]*rule   // recording rules, keyed by the metric name that they write
+	scraped         map[string][]*series // keyed by metric name; filled when a rule first selects the metric
+	selectorCache   map[string][]*series // scraped series that match each selector
 	written         []*series
-	postings        map[labels.Label][]*series // the written series that have a label
+	postings        map[labels.Label][]*series // written series, indexed by label
 	writtenSamples  int
 }
 
-// newStore has a run that begins at epoch, with so much of its past.
+// newStore returns the store for a run that starts at epoch, preceded by history of length past.
 func newStore(run *scrape.Run, epoch, past time.Duration) *store {
 	return &store{
-		Querier: storage.NoopQuerier(), exposition: scrape.Expose(run), families: scrape.Families(), aliases: scrape.Aliases(),
-		scrapes: grid{(epoch + run.Start).Milliseconds(), run.Step.Milliseconds()}, first: 1 - int(past/run.Step),
-		scraped: map[string][]*series{}, matched: map[string][]*series{}, postings: map[labels.Label][]*series{},
+		Querier: storage.NoopQuerier(), exposition: scrape.NewExposition(run), families: scrape.Families(), aliases: scrape.Aliases(),
+		scrapes: timeGrid{(epoch + run.Start).Milliseconds(), run.Step.Milliseconds()}, firstScrape: 1 - int(past/run.Step),
+		scraped: map[string][]*series{}, selectorCache: map[string][]*series{}, postings: map[labels.Label][]*series{},
 	}
 }
 
-// admits reports whether no matcher refuses a value of a label.
-func admits(matchers []*labels.Matcher, name, v string) bool {
+// acceptsLabelValue reports whether all matchers for the label name accept the value v.
+func acceptsLabelValue(matchers []*labels.Matcher, name, v string) bool {
 	return !slices.ContainsFunc(matchers, func(m *labels.Matcher) bool { return m.Name == name && !m.Matches(v) })
 }
 
-func matching(all []*series, matchers []*labels.Matcher) (found []*series) {
+func filterSeries(all []*series, matchers []*labels.Matcher) (found []*series) {
 	for _, s := range all {
 		if !slices.ContainsFunc(matchers, func(m *labels.Matcher) bool { return !m.Matches(s.labels.Get(m.Name)) }) {
 			found = append(found, s)
@@ -153,34 +158,34 @@ func matching(all []*series, matchers []*labels.Matcher) (found []*series) {
 	return found
 }
 
-// find are the series that a selector matches.
+// find returns the scraped and written series that match a selector.
 func (s *store) find(matchers []*labels.Matcher) []*series {
 	key := fmt.Sprint(matchers)
-	found, known := s.matched[key]
-	if !known {
+	found, ok := s.selectorCache[key]
+	if !ok {
 		for _, name := range s.namesMatching(matchers) {
-			found = append(found, matching(s.metric(name), matchers)...)
+			found = append(found, filterSeries(s.scrapedSeries(name), matchers)...)
 		}
-		s.matched[key] = found
+		s.selectorCache[key] = found
 	}
 	written := s.written
 	for _, m := range matchers {
-		if with := s.postings[labels.Label{Name: m.Name, Value: m.Value}]; m.Type == labels.MatchEqual && m.Value != "" && len(with) < len(written) {
-			written = with
+		if posting := s.postings[labels.Label{Name: m.Name, Value: m.Value}]; m.Type == labels.MatchEqual && m.Value != "" && len(posting) < len(written) {
+			written = posting
 		}
 	}
-	return append(slices.Clip(found), matching(written, matchers)...)
+	return append(slices.Clip(found), filterSeries(written, matchers)...)
 }
 
 // namesMatching returns the metric names that a selector may match. A regular expression matches
-// aliases only if it matches no usual name, so that no series is counted twice.
+// aliases only if it matches no primary name, so that no series is counted twice.
 func (s *store) namesMatching(matchers []*labels.Matcher) (names []string) {
 	if name, ok := requiredValue(matchers, model.MetricNameLabel); ok {
 		return []string{name}
 	}
 	for _, families := range [][]scrape.Family{s.families, s.aliases} {
 		for i := range families {
-			if name := families[i].Name; admits(matchers, model.MetricNameLabel, name) && !slices.Contains(names, name) {
+			if name := families[i].Name; acceptsLabelValue(matchers, model.MetricNameLabel, name) && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}
@@ -191,8 +196,8 @@ func (s *store) namesMatching(matchers []*labels.Matcher) (names []string) {
 	return names
 }
 
-// familiesNamed returns the families of a metric name. Names from JMX match in any case, and under their
-// aliases, unless a recording rule writes that name.
+// familiesNamed returns the metric families with the given name. JMX names and aliases match
+// case-insensitively, unless a recording rule writes that name.
 func (s *store) familiesNamed(name string) (found []*scrape.Family) {
 	for i := range s.families {
 		f := &s.families[i]
@@ -209,10 +214,10 @@ func (s *store) familiesNamed(name string) (found []*scrape.Family) {
 	return found
 }
 
-// metric returns all scraped series of a name, spelled as the rule spells it.
-func (s *store) metric(name string) []*series {
-	all, known := s.scraped[name]
-	if known {
+// scrapedSeries returns all scraped series of a metric, named with the spelling that the rule uses.
+func (s *store) scrapedSeries(name string) []*series {
+	all, ok := s.scraped[name]
+	if ok {
 		return all
 	}
 	b := labels.NewBuilder(labels.EmptyLabels())
@@ -223,62 +228,62 @@ func (s *store) metric(name string) []*series {
 				b.Set(l.Name, l.Value)
 			}
 			b.Set(model.MetricNameLabel, name)
-			all = append(all, &series{labels: b.Labels(), grid: s.scrapes, first: s.first, end: s.exposition.Count, scraped: x.Line})
+			all = append(all, &series{labels: b.Labels(), timeGrid: s.scrapes, first: s.firstScrape, end: s.exposition.Count, scraped: x.Line})
 		}
 	}
 	s.scraped[name] = all
 	return all
 }
 
-// Select implements storage.Querier. The engine asks for no order.
+// Select implements storage.Querier. The engine does not require sorted series.
 func (s *store) Select(_ context.Context, _ bool, hints *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
-	return &selection{left: s.find(matchers), since: hints.Start}
+	return &seriesSet{remaining: s.find(matchers), minTime: hints.Start}
 }
 
 func (s *store) queryable() storage.Queryable {
 	return storage.QueryableFunc(func(int64, int64) (storage.Querier, error) { return s, nil })
 }
 
-type selection struct {
-	at    *series
-	left  []*series
-	since int64
+type seriesSet struct {
+	current   *series
+	remaining []*series
+	minTime   int64
 }
 
-func (s *selection) Next() bool {
-	if len(s.left) == 0 {
+func (s *seriesSet) Next() bool {
+	if len(s.remaining) == 0 {
 		return false
 	}
-	s.at, s.left = s.left[0], s.left[1:]
+	s.current, s.remaining = s.remaining[0], s.remaining[1:]
 	return true
 }
 
-func (s *selection) At() storage.Series              { return &part{s.at, s.since} }
-func (*selection) Err() error                        { return nil }
-func (*selection) Warnings() annotations.Annotations { return nil }
+func (s *seriesSet) At() storage.Series              { return &seriesView{s.current, s.minTime} }
+func (*seriesSet) Err() error                        { return nil }
+func (*seriesSet) Warnings() annotations.Annotations { return nil }
 
-// A pen writes the series of one rule.
-type pen struct {
+// A seriesWriter writes the output series of one rule to the store.
+type seriesWriter struct {
 	store *store
-	grid
-	named map[string]*series
-	all   []*series
+	timeGrid
+	byLabels map[string]*series
+	all      []*series
 }
 
-// write gives a series its value of evaluation k, which is the one at hand.
-func (p *pen) write(l labels.Labels, k int, v float64) {
+// write appends a series' value for the current evaluation k.
+func (p *seriesWriter) write(l labels.Labels, k int, v float64) {
 	key := string(l.Bytes(nil))
-	s := p.named[key]
+	s := p.byLabels[key]
 	if s == nil {
-		s = &series{labels: l, grid: p.grid, first: k, end: k}
-		p.named[key], p.all, p.store.written = s, append(p.all, s), append(p.store.written, s)
+		s = &series{labels: l, timeGrid: p.timeGrid, first: k, end: k}
+		p.byLabels[key], p.all, p.store.written = s, append(p.all, s), append(p.store.written, s)
 		l.Range(func(x labels.Label) { p.store.postings[x] = append(p.store.postings[x], s) })
 	}
 	s.written, s.end = append(s.written, v), k+1
 }
 
-// done ends evaluation k: the series that it has not written have gone.
-func (p *pen) done(k int) {
+// finishEval ends evaluation k and marks the series that it did not write as stale.
+func (p *seriesWriter) finishEval(k int) {
 	p.store.writtenSamples += len(p.all)
 	for _, s := range p.all {
 		for ; s.end <= k; s.end++ {

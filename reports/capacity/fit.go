@@ -10,63 +10,66 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// ReportAdded reports whether the cluster also carries the load of the file name. Spec is the
-// cluster's scenario with that file added, and after is its load.
-func (c *Cluster) ReportAdded(name string, spec *scenario.Spec, after *plan.Question) (report *ClusterReport, fits bool) {
-	before, b, brokers := c.Question, c.Broker, spec.Clusters[0].Brokers
+// ReportAdded reports whether the cluster can also sustain the load in the file with the given
+// name. The argument spec is the cluster's scenario with that file added, and after is the combined
+// load.
+func (c *Cluster) ReportAdded(name string, spec *scenario.Spec, after *plan.Request) (report *ClusterReport, fits bool) {
+	before, b, brokers := c.Request, c.Broker, spec.Clusters[0].Brokers
 	n := len(brokers)
-	fit := plan.Adding(&before.Demand, &after.Demand, b, n)
-	answer := FitJSON{fit.Fits, useJSON(&fit.After), nil, fit.Missing, clusterJSON(c.Spec, before, b), clusterJSON(spec, after, b)}
-	if !math.IsInf(fit.Streams, 1) {
-		answer.Streams = &fit.Streams
+	fit := plan.CheckAddedStream(&before.Demand, &after.Demand, b, n)
+	fitJSON := FitJSON{fit.Fits, newUtilizationJSON(&fit.After), nil, fit.MissingBrokers, newClusterJSON(c.Spec, before, b), newClusterJSON(spec, after, b)}
+	if !math.IsInf(fit.MaxStreams, 1) {
+		fitJSON.MaxStreams = &fit.MaxStreams
 	}
-	sentence := fitWords(&fit, fmt.Sprintf("%d %s", n, brokers[0].Hardware.Name), name)
-	without, with := loadPart(before.Demand.Uses(b, n)), loadPart(after.Demand.Uses(b, n))
+	headline := fitHeadline(&fit, fmt.Sprintf("%d %s", n, brokers[0].Hardware.Name), name)
+	without, with := utilizationSection(before.Demand.Usages(b, n)), utilizationSection(after.Demand.Usages(b, n))
 	without.title, with.title = "a broker without it", "a broker with it"
-	parts := append(doubtParts(spec, c.LoadAssumption), compressionPart(spec), without, with, fitPart(&fit, before, after, b, spec))
-	return &ClusterReport{sentence: sentence, parts: parts, source: c.Source, json: answer}, fit.Fits
+	sections := append(inputWarningSections(spec, c.LoadAssumption), compressionSection(spec), without, with, headroomSection(&fit, before, after, b, spec))
+	return &ClusterReport{headline: headline, sections: sections, source: c.Source, json: fitJSON}, fit.Fits
 }
 
-// fitWords are the answer in a sentence.
-func fitWords(fit *plan.Fit, cluster, added string) string {
-	tight := fmt.Sprintf("%s goes from %s to %s, and may be at %s", bindingWords(&fit.After),
-		wholePercent(fit.Before.Load/fit.After.Limit), wholePercent(fit.After.Share()), wholePercent(fit.After.Most))
+// fitHeadline returns one sentence on whether the added load fits and which resource is the
+// bottleneck.
+func fitHeadline(fit *plan.StreamFit, cluster, added string) string {
+	bottleneck := fmt.Sprintf("%s goes from %s to %s, and may be at %s", describeBottleneck(&fit.After),
+		formatWholePercent(fit.Before.Load/fit.After.Capacity), formatWholePercent(fit.After.Utilization()), formatWholePercent(fit.After.MaxUtilization))
 	switch {
 	case fit.Fits:
-		return fmt.Sprintf("Yes: %s carry %s too. What gets tight first: %s.", cluster, added, tight)
-	case fit.Before.Load > fit.After.Limit*fit.After.Most:
-		return fmt.Sprintf("No: %s are too small even without %s: %s.", cluster, added, tight)
+		return fmt.Sprintf("Yes: %s carry %s too. What gets tight first: %s.", cluster, added, bottleneck)
+	case fit.Before.Load > fit.After.Capacity*fit.After.MaxUtilization:
+		return fmt.Sprintf("No: %s are too small even without %s: %s.", cluster, added, bottleneck)
 	}
-	return fmt.Sprintf("No: %s do not carry %s too: %s.", cluster, added, tight)
+	return fmt.Sprintf("No: %s do not carry %s too: %s.", cluster, added, bottleneck)
 }
 
-// fitPart says how much room there is, and what helps.
-func fitPart(fit *plan.Fit, before, after *plan.Question, b *plan.Broker, spec *scenario.Spec) planPart {
-	part := planPart{title: "room"}
-	part.say("the peak goes from %s to %s, with all producers at theirs at once and no quota in their way",
-		result.Quantity(float64(before.Demand.In), "bytes/s"), result.Quantity(float64(after.Demand.In), "bytes/s"))
+// headroomSection returns the section on how much room the cluster has for the added load, and what
+// would make it fit.
+func headroomSection(fit *plan.StreamFit, before, after *plan.Request, b *plan.BrokerCapacity, spec *scenario.Spec) reportSection {
+	section := reportSection{title: "room"}
+	section.addLinef("the peak goes from %s to %s, with all producers at theirs at once and no quota in their way",
+		result.FormatQuantity(float64(before.Demand.PeakIngress), "bytes/s"), result.FormatQuantity(float64(after.Demand.PeakIngress), "bytes/s"))
 	switch {
-	case math.IsInf(fit.Streams, 1):
+	case math.IsInf(fit.MaxStreams, 1):
 	case fit.Fits:
-		part.say("there is room for %s such streams, this one included", result.Number(math.Floor(10*fit.Streams)/10))
-	case fit.Streams > 0:
-		part.say("there is room for %s of it", wholePercent(math.Floor(100*fit.Streams)/100))
+		section.addLinef("there is room for %s such streams, this one included", result.FormatNumber(math.Floor(10*fit.MaxStreams)/10))
+	case fit.MaxStreams > 0:
+		section.addLinef("there is room for %s of it", formatWholePercent(math.Floor(100*fit.MaxStreams)/100))
 	}
 	switch {
-	case fit.Missing > 0:
-		part.say("it fits with %s more", result.Counted(fit.Missing, "broker"))
+	case fit.MissingBrokers > 0:
+		section.addLinef("it fits with %s more", result.Plural(fit.MissingBrokers, "broker"))
 	case !fit.Fits:
-		part.say("more brokers of this kind do not help; `kafkasim plan` finds other machines")
-	case fit.Timely < 1:
-		part.say("%s would be at %s, so that takes longer than is asked for", bindingWords(&fit.Slow), wholePercent(fit.Slow.Share()))
-	case fit.Timely < fit.Streams:
-		part.say("beyond %s of them %s runs out, so that takes longer than is asked for", result.Number(math.Floor(10*fit.Timely)/10), bindingWords(&fit.Slow))
+		section.addLinef("more brokers of this kind do not help; `kafkasim plan` finds other machines")
+	case fit.MaxStreamsForRecovery < 1:
+		section.addLinef("%s would be at %s, so that takes longer than is asked for", describeBottleneck(&fit.SlowestRecovery), formatWholePercent(fit.SlowestRecovery.Utilization()))
+	case fit.MaxStreamsForRecovery < fit.MaxStreams:
+		section.addLinef("beyond %s of them %s runs out, so that takes longer than is asked for", result.FormatNumber(math.Floor(10*fit.MaxStreamsForRecovery)/10), describeBottleneck(&fit.SlowestRecovery))
 	}
-	part.lines = slices.Concat(part.lines, plan.OverQuota(spec))
-	if b.Space == 0 {
+	section.lines = slices.Concat(section.lines, plan.QuotaWarnings(spec))
+	if b.DiskSize == 0 {
 		n := len(spec.Clusters[0].Brokers)
-		part.say("each broker needs %s of disks instead of %s; how large they are is not known, so they are not counted: --disk says it",
-			plan.SizeWords(after.Demand.Space(n)), plan.SizeWords(before.Demand.Space(n)))
+		section.addLinef("each broker needs %s of disks instead of %s; how large they are is not known, so they are not counted: --disk says it",
+			plan.FormatDiskSize(after.Demand.RequiredDiskSize(n)), plan.FormatDiskSize(before.Demand.RequiredDiskSize(n)))
 	}
-	return part
+	return section
 }

@@ -8,89 +8,89 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A PlanJSON is a plan as --json has it: bytes, bytes/s, seconds, shares of 0..1, prices a
-// month of 30 days.
+// A PlanJSON is one plan in the --json output. Sizes are in bytes, rates in bytes per second, times
+// in seconds and fractions in 0..1. Prices are per month of 30 days.
 type PlanJSON struct {
-	Machine    string      `json:"machine"`
-	Brokers    int         `json:"brokers"`
-	Volume     string      `json:"volume,omitempty"`
-	Disk       float64     `json:"disk_bytes"`
-	Throughput float64     `json:"disk_throughput"`
-	Partitions int         `json:"partitions"`
-	Members    int         `json:"members"`
-	Price      float64     `json:"price"`
-	Cost       []plan.Line `json:"cost"`
-	Nearest    float64     `json:"saved_by_nearest_replica"`
-	Binds      UseJSON     `json:"binds"`
-	Breaks     *UseJSON    `json:"breaks,omitempty"`
-	Uses       []UseJSON   `json:"uses,omitempty"`
-	Change     string      `json:"change,omitempty"`
-	Load       float64     `json:"load,omitempty"`
-	Proof      *ProofJSON  `json:"proof,omitempty"`
+	Machine              string            `json:"machine"`
+	Brokers              int               `json:"brokers"`
+	Volume               string            `json:"volume,omitempty"`
+	DiskBytes            float64           `json:"disk_bytes"`
+	DiskThroughput       float64           `json:"disk_throughput"`
+	Partitions           int               `json:"partitions"`
+	ConsumersPerGroup    int               `json:"members"`
+	MonthlyPrice         float64           `json:"price"`
+	Cost                 []plan.CostLine   `json:"cost"`
+	FollowerFetchSavings float64           `json:"saved_by_nearest_replica"`
+	Bottleneck           UtilizationJSON   `json:"binds"`
+	FirstSaturated       *UtilizationJSON  `json:"breaks,omitempty"`
+	Utilizations         []UtilizationJSON `json:"uses,omitempty"`
+	Change               string            `json:"change,omitempty"`
+	Load                 float64           `json:"load,omitempty"`
+	Simulation           *SimulationJSON   `json:"proof,omitempty"`
 }
 
-// UseJSON is the utilization of one resource of a broker in one state of the cluster.
-type UseJSON struct {
-	Resource string   `json:"resource"`
-	State    string   `json:"state"`
-	Load     float64  `json:"load"`
-	Limit    float64  `json:"limit"`
-	Share    float64  `json:"share"`
-	Factor   *float64 `json:"factor"` // of the load at which it is at its end; null: it never is
+// UtilizationJSON is the utilization of one broker resource in one state of the cluster.
+type UtilizationJSON struct {
+	Resource         string   `json:"resource"`
+	State            string   `json:"state"`
+	Load             float64  `json:"load"`
+	Limit            float64  `json:"limit"`
+	Utilization      float64  `json:"share"`
+	SaturationFactor *float64 `json:"factor"` // load multiple that saturates the resource; null if none does
 }
 
-// ProofJSON is the outcome of simulating a plan.
-type ProofJSON struct {
-	Holds  bool     `json:"holds"`
-	Why    string   `json:"why,omitempty"`
-	Before []string `json:"before,omitempty"`
-	Spec   string   `json:"spec_sha256"`
+// SimulationJSON is the outcome of simulating a plan.
+type SimulationJSON struct {
+	Passed                bool     `json:"holds"`
+	FailureReason         string   `json:"why,omitempty"`
+	FailedSmallerClusters []string `json:"before,omitempty"`
+	SpecSHA256            string   `json:"spec_sha256"`
 }
 
-// AnswerJSON is the output of `kafkasim plan --json`.
-type AnswerJSON struct {
-	Sentence string          `json:"answer"`
-	Doubts   []string        `json:"doubts,omitempty"` // what the scenario's files may mean instead
-	Currency string          `json:"currency"`
-	Region   string          `json:"region"`
-	Priced   string          `json:"priced"`
-	Load     float64         `json:"load"`
-	Kept     float64         `json:"kept_bytes"` // on disks at once, one copy of it
-	Copies   float64         `json:"copies"`     // of each record
-	Why      string          `json:"copies_because,omitempty"`
-	Plans    []PlanJSON      `json:"plans"`
-	Open     string          `json:"not_simulated,omitempty"` // which plans no day was simulated of, and why
-	Year     []ObjectiveJSON `json:"year,omitempty"`          // of the first plan: what asks how rare losses are
-	Range    []PlanJSON      `json:"range,omitempty"`
-	Cheaper  []PlanJSON      `json:"cheaper,omitempty"`
-	Others   []PlanJSON      `json:"others"`
-	Refused  []RejectedJSON  `json:"refused,omitempty"`
-	Guide    int             `json:"aws_guide_brokers,omitempty"`
-	Script   int             `json:"aws_script_brokers,omitempty"`
-	Express  int             `json:"aws_script_express_brokers,omitempty"`
+// RecommendationJSON is the output of `kafkasim plan --json`.
+type RecommendationJSON struct {
+	Headline           string          `json:"answer"`
+	InputWarnings      []string        `json:"doubts,omitempty"` // ways in which the scenario's files may have been misinterpreted
+	Currency           string          `json:"currency"`
+	Region             string          `json:"region"`
+	PriceDate          string          `json:"priced"`
+	Load               float64         `json:"load"`
+	RetainedBytes      float64         `json:"kept_bytes"` // data retained at one time, before replication
+	ReplicationFactor  float64         `json:"copies"`     // replicas of each record
+	ReplicasReason     string          `json:"copies_because,omitempty"`
+	Plans              []PlanJSON      `json:"plans"`
+	NotSimulatedReason string          `json:"not_simulated,omitempty"` // which plans were not simulated, and why
+	YearVerdicts       []ObjectiveJSON `json:"year,omitempty"`          // durability verdicts of the best plan
+	PlansByLoad        []PlanJSON      `json:"range,omitempty"`
+	CheaperPlans       []PlanJSON      `json:"cheaper,omitempty"`
+	OtherPlans         []PlanJSON      `json:"others"`
+	Rejected           []RejectedJSON  `json:"refused,omitempty"`
+	AWSGuideBrokers    int             `json:"aws_guide_brokers,omitempty"`
+	AWSScriptBrokers   int             `json:"aws_script_brokers,omitempty"`
+	AWSExpressBrokers  int             `json:"aws_script_express_brokers,omitempty"`
 
 	Compression string `json:"compression,omitempty"` // the ratios that were applied to the load
 }
 
-// RejectedJSON is an instance type that cannot carry the load, and the resource that it lacks.
+// RejectedJSON is an instance type that cannot sustain the load, and the resource that it lacks.
 type RejectedJSON struct {
-	Machine string  `json:"machine"`
-	Brokers int     `json:"brokers"`
-	Lacks   UseJSON `json:"lacks"`
+	Machine    string          `json:"machine"`
+	Brokers    int             `json:"brokers"`
+	Bottleneck UtilizationJSON `json:"lacks"`
 }
 
-func useJSON(u *plan.Use) UseJSON {
-	j := UseJSON{Resource: u.Resource.String(), State: u.State.String(), Load: u.Load, Limit: u.Limit, Share: u.Share()}
-	if f := u.Breaks(); !math.IsInf(f, 1) {
-		j.Factor = &f
+func newUtilizationJSON(u *plan.Usage) UtilizationJSON {
+	j := UtilizationJSON{Resource: u.Resource.String(), State: u.State.String(), Load: u.Load, Limit: u.Capacity, Utilization: u.Utilization()}
+	if f := u.SaturationFactor(); !math.IsInf(f, 1) {
+		j.SaturationFactor = &f
 	}
 	return j
 }
 
-func planJSON(p *plan.Plan) PlanJSON {
+func newPlanJSON(p *plan.Plan) PlanJSON {
 	j := PlanJSON{
-		Machine: p.Machine.Name, Brokers: p.Brokers, Disk: float64(p.Disk.Size), Throughput: float64(p.Disk.Throughput),
-		Partitions: p.Partitions, Members: p.Members, Price: p.Cost.Total(), Cost: p.Cost.Lines, Nearest: p.Cost.Nearest, Binds: useJSON(&p.Binds),
+		Machine: p.Machine.Name, Brokers: p.Brokers, DiskBytes: float64(p.Disk.Size), DiskThroughput: float64(p.Disk.Throughput),
+		Partitions: p.Partitions, ConsumersPerGroup: p.ConsumersPerGroup, MonthlyPrice: p.Cost.Total(), Cost: p.Cost.Lines, FollowerFetchSavings: p.Cost.FollowerFetchSavings, Bottleneck: newUtilizationJSON(&p.BindingConstraint),
 	}
 	if p.Disk.Volume != nil {
 		j.Volume = p.Disk.Volume.Name
@@ -99,83 +99,83 @@ func planJSON(p *plan.Plan) PlanJSON {
 }
 
 // JSON returns the report in the form that is encoded as JSON.
-func (p *Planning) JSON() AnswerJSON {
-	a, high, c := &p.Answer, p.highest(), p.Catalogue
-	j := AnswerJSON{
-		Sentence: p.sentence(), Currency: c.Currency, Region: c.Region, Priced: c.Priced, Load: float64(high.In), Kept: float64(high.Kept),
-		Copies: high.Copies, Why: p.ReplicasReason, Open: p.NotSimulated, Year: p.yearJSON(),
-		Guide: a.Guide, Script: a.Script, Express: a.Express, Plans: []PlanJSON{}, Others: []PlanJSON{},
+func (p *Planner) JSON() RecommendationJSON {
+	a, peak, c := &p.Recommendation, p.peakDemand(), p.Catalogue
+	j := RecommendationJSON{
+		Headline: p.headline(), Currency: c.Currency, Region: c.Region, PriceDate: c.PriceDate, Load: float64(peak.PeakIngress), RetainedBytes: float64(peak.RetainedBytes),
+		ReplicationFactor: peak.ReplicationFactor, ReplicasReason: p.ReplicasReason, NotSimulatedReason: p.NotSimulatedReason, YearVerdicts: p.yearVerdictsJSON(),
+		AWSGuideBrokers: a.AWSGuideBrokers, AWSScriptBrokers: a.MSKScriptBrokers, AWSExpressBrokers: a.MSKExpressBrokers, Plans: []PlanJSON{}, OtherPlans: []PlanJSON{},
 	}
 	if p.Spec != nil {
-		j.Doubts, j.Compression = p.Spec.Doubts(), p.Spec.CompressionNote()
+		j.InputWarnings, j.Compression = p.Spec.AmbiguityWarnings(), p.Spec.CompressionNote()
 	}
 	for i := range a.Plans {
-		is := planJSON(&a.Plans[i])
-		breaks := a.Plans[i].Breaking(&high)
-		first := useJSON(&breaks)
-		is.Breaks = &first
-		for u := range a.Plans[i].Uses {
-			is.Uses = append(is.Uses, useJSON(&a.Plans[i].Uses[u]))
+		entry := newPlanJSON(&a.Plans[i])
+		saturated := a.Plans[i].FirstToSaturate(&peak)
+		firstSaturated := newUtilizationJSON(&saturated)
+		entry.FirstSaturated = &firstSaturated
+		for u := range a.Plans[i].Usages {
+			entry.Utilizations = append(entry.Utilizations, newUtilizationJSON(&a.Plans[i].Usages[u]))
 		}
 		if i < len(p.Proofs) {
 			x := &p.Proofs[i]
-			is.Proof = &ProofJSON{x.Failed == "", x.Failed, x.Before, x.Set.SpecSHA256}
+			entry.Simulation = &SimulationJSON{x.FailureReason == "", x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256}
 		}
-		j.Plans = append(j.Plans, is)
+		j.Plans = append(j.Plans, entry)
 	}
-	for i := range a.Range {
-		is := planJSON(&a.Range[i].Plan)
-		is.Load = float64(p.Question.Demand.In) * a.Range[i].Times
-		j.Range = append(j.Range, is)
+	for i := range a.ByLoad {
+		entry := newPlanJSON(&a.ByLoad[i].Plan)
+		entry.Load = float64(p.Request.Demand.PeakIngress) * a.ByLoad[i].LoadFactor
+		j.PlansByLoad = append(j.PlansByLoad, entry)
 	}
-	for i := range a.Cheaper {
-		is := planJSON(&a.Cheaper[i].Plan)
-		is.Change = a.Cheaper[i].Change
-		j.Cheaper = append(j.Cheaper, is)
+	for i := range a.Tradeoffs {
+		entry := newPlanJSON(&a.Tradeoffs[i].Plan)
+		entry.Change = a.Tradeoffs[i].Change
+		j.CheaperPlans = append(j.CheaperPlans, entry)
 	}
-	for i := range a.Others {
-		j.Others = append(j.Others, planJSON(&a.Others[i].Plan))
+	for i := range a.Alternatives {
+		j.OtherPlans = append(j.OtherPlans, newPlanJSON(&a.Alternatives[i].Plan))
 	}
-	for i := range a.Refused {
-		r := &a.Refused[i]
-		j.Refused = append(j.Refused, RejectedJSON{r.Machine.Name, r.Brokers, useJSON(&r.Use)})
+	for i := range a.Rejected {
+		r := &a.Rejected[i]
+		j.Rejected = append(j.Rejected, RejectedJSON{r.Machine.Name, r.Brokers, newUtilizationJSON(&r.Bottleneck)})
 	}
 	return j
 }
 
-// A ClusterJSON is what a cluster carries.
+// A ClusterJSON is the capacity of an existing cluster in the --json output.
 type ClusterJSON struct {
-	Brokers int       `json:"brokers"`
-	Load    float64   `json:"load"`
-	Carries float64   `json:"carries"`
-	Months  *float64  `json:"months"` // null: for good
-	Binds   UseJSON   `json:"binds"`
-	Breaks  UseJSON   `json:"breaks"`
-	Uses    []UseJSON `json:"uses"`
-	Disk    float64   `json:"disk_bytes_needed"`
+	Brokers         int               `json:"brokers"`
+	Load            float64           `json:"load"`
+	MaxLoad         float64           `json:"carries"`
+	MonthsUntilFull *float64          `json:"months"` // null if the capacity is never reached
+	Bottleneck      UtilizationJSON   `json:"binds"`
+	FirstSaturated  UtilizationJSON   `json:"breaks"`
+	Utilizations    []UtilizationJSON `json:"uses"`
+	DiskBytesNeeded float64           `json:"disk_bytes_needed"`
 
 	Compression string `json:"compression,omitempty"` // the ratios that were applied to the load
 }
 
-func clusterJSON(spec *scenario.Spec, q *plan.Question, b *plan.Broker) ClusterJSON {
+func newClusterJSON(spec *scenario.Spec, q *plan.Request, b *plan.BrokerCapacity) ClusterJSON {
 	n := len(spec.Clusters[0].Brokers)
-	uses := q.Demand.Uses(b, n)
-	carried, first := plan.Carrying(uses), plan.Breaking(uses)
+	uses := q.Demand.Usages(b, n)
+	bottleneck, firstSaturated := plan.FirstToExceedTarget(uses), plan.FirstToSaturate(uses)
 	j := ClusterJSON{
-		Brokers: n, Load: float64(q.Demand.In), Carries: float64(q.Demand.In) * carried.Carries(), Binds: useJSON(&carried), Breaks: useJSON(&first), Disk: q.Demand.Space(n),
+		Brokers: n, Load: float64(q.Demand.PeakIngress), MaxLoad: float64(q.Demand.PeakIngress) * bottleneck.SafeGrowthFactor(), Bottleneck: newUtilizationJSON(&bottleneck), FirstSaturated: newUtilizationJSON(&firstSaturated), DiskBytesNeeded: q.Demand.RequiredDiskSize(n),
 		Compression: spec.CompressionNote(),
 	}
-	if months := plan.Lasts(carried.Carries(), q.Growth); !math.IsInf(months, 1) {
-		j.Months = &months
+	if months := plan.MonthsUntilFactor(bottleneck.SafeGrowthFactor(), q.MonthlyGrowth); !math.IsInf(months, 1) {
+		j.MonthsUntilFull = &months
 	}
 	for i := range uses {
-		j.Uses = append(j.Uses, useJSON(&uses[i]))
+		j.Utilizations = append(j.Utilizations, newUtilizationJSON(&uses[i]))
 	}
 	return j
 }
 
-// yearJSON are the objectives of a year for programs.
-func (p *Planning) yearJSON() []ObjectiveJSON {
+// yearVerdictsJSON returns the verdicts of the durability objectives in their JSON form.
+func (p *Planner) yearVerdictsJSON() []ObjectiveJSON {
 	var all []ObjectiveJSON
 	for i := range p.YearVerdicts {
 		o := &p.YearVerdicts[i]
@@ -192,12 +192,12 @@ type ObjectiveJSON struct {
 	CI95       [2]result.Figure `json:"ci95"`
 }
 
-// A FitJSON is whether one more stream fits.
+// A FitJSON is the --json output on whether a cluster can sustain an additional stream.
 type FitJSON struct {
-	Fits    bool        `json:"fits"`
-	Tight   UseJSON     `json:"tightest"`
-	Streams *float64    `json:"streams"` // null: any number
-	Missing int         `json:"brokers_missing"`
-	Before  ClusterJSON `json:"before"`
-	After   ClusterJSON `json:"after"`
+	Fits           bool            `json:"fits"`
+	Bottleneck     UtilizationJSON `json:"tightest"`
+	MaxStreams     *float64        `json:"streams"` // how many such streams fit; null if unlimited
+	MissingBrokers int             `json:"brokers_missing"`
+	Before         ClusterJSON     `json:"before"`
+	After          ClusterJSON     `json:"after"`
 }

@@ -11,7 +11,7 @@ import (
 
 // Judge evaluates the objectives of spec, stores the verdicts in set.Objectives and returns them.
 func Judge(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	return objectives.Judge(set, spec)
+	return objectives.Evaluate(set, spec)
 }
 
 // ExitCode returns the exit code of `kafkasim run` for the verdicts.

@@ -12,112 +12,113 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// An Input is one side.
+// An Input is one of the two results to compare, with a description of where it came from.
 type Input struct {
-	Set     *result.Set
-	Source  string   // what the user named
-	Changes []string // --set of this side
+	Set       *result.Set
+	Source    string   // file or scenario name given by the user
+	Overrides []string // --set overrides applied to this result
 }
 
-// Options are the choices of a comparison.
+// Options configures Compare.
 type Options struct {
-	Version string
-	Alpha   float64  // level of the tests, 0.05 as a rule
-	Metrics []string // patterns of metrics' names with labels, or of rows' titles; without any, what a reader needs
-	Gate    bool     // ask for regressions
-	Percent float64  // how much worse is let pass, in percent
+	Version          string
+	Alpha            float64  // significance level of the tests, usually 0.05
+	MetricPatterns   []string // patterns for labeled metric names or row titles; empty selects the default metrics
+	FailOnRegression bool     // check B for regressions against A
+	TolerancePercent float64  // largest regression that still passes
 }
 
-// ErrNoMetric is returned where no metric of either side matches the patterns.
+// ErrNoMetric is returned when no metric of either result matches the patterns.
 var ErrNoMetric = errors.New("no metric of A or B matches")
 
-// Compare holds B against A. Equal inputs give equal comparisons. It returns an
-// error where there is nothing to compare.
+// Compare compares result B with result A. The output is deterministic. It returns an error if the
+// significance level is invalid or no metric matches the patterns.
 func Compare(a, b Input, o Options) (*Comparison, error) {
 	if !(o.Alpha > 0 && o.Alpha < 1) {
 		return nil, fmt.Errorf("the level of the tests is %v, not between 0 and 1", o.Alpha)
 	}
-	p := pair{a: a.Set, b: b.Set, paired: canPair(a.Set, b.Set)}
-	chosen := p.choose(o.Metrics)
-	if len(chosen) == 0 && len(o.Metrics) > 0 {
-		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them", ErrNoMetric, strings.Join(o.Metrics, ", "))
+	p := resultPair{a: a.Set, b: b.Set, paired: canPair(a.Set, b.Set)}
+	chosen := p.selectMetrics(o.MetricPatterns)
+	if len(chosen) == 0 && len(o.MetricPatterns) > 0 {
+		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them", ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
 	}
 	c := &Comparison{
-		Version: o.Version, A: a.side(), B: b.side(), Paired: p.paired, SameRun: sameRun(a.Set, b.Set),
-		Alpha: o.Alpha, Rows: []Row{}, Means: []Mean{}, Warnings: []string{},
+		Version: o.Version, A: a.toSide(), B: b.toSide(), Paired: p.paired, IsSameRun: isSameRun(a.Set, b.Set),
+		Alpha: o.Alpha, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{},
 	}
-	var rows []*row
+	var rows []*workingRow
 	for _, m := range chosen {
-		if reason := p.missing(m); reason != "" {
-			c.Absent = append(c.Absent, Absence{m.name, reason})
+		if reason := p.skipReason(m); reason != "" {
+			c.Skipped = append(c.Skipped, SkippedMetric{m.name, reason})
 			continue
 		}
 		for _, column := range m.columns {
-			rows = append(rows, p.row(m, column))
+			rows = append(rows, p.newRow(m, column))
 		}
 	}
-	p.judge(rows, o.Alpha)
-	p.allowUnheard(rows)
+	p.assignVerdicts(rows, o.Alpha)
+	p.adjustForAcksZero(rows)
 	for _, r := range rows {
 		c.Rows = append(c.Rows, r.Row)
 		if r.tested {
-			c.Tested++
+			c.TestedRows++
 		}
 	}
-	c.means()
-	c.design(&p)
-	c.warn(&p, rows)
-	if o.Gate {
-		c.gate(rows, o.Percent)
+	c.computeGeometricMeans()
+	c.describeMethodology(&p)
+	c.addWarnings(&p, rows)
+	if o.FailOnRegression {
+		c.checkRegressions(rows, o.TolerancePercent)
 	}
 	return c, nil
 }
 
-func (in *Input) side() Side {
+func (in *Input) toSide() Side {
 	s := in.Set
 	return Side{
-		Scenario: s.Scenario, Source: in.Source, Changes: in.Changes, Origin: string(s.Origin), Plane: s.Plane,
+		Scenario: s.Scenario, Source: in.Source, Overrides: in.Overrides, Origin: string(s.Origin), Model: s.Plane,
 		Replications: s.Replications, Partial: s.Partial, Seed: s.Seed, SpecSHA256: s.SpecSHA256, Version: s.Version,
 		About: &s.About, Alerts: s.Alerts,
 	}
 }
 
-// canPair reports whether replication r of both shares its random numbers.
+// canPair reports whether each replication of a uses the same random numbers as the corresponding
+// replication of b, which allows a paired test.
 func canPair(a, b *result.Set) bool {
 	return a.Origin == result.Simulated && b.Origin == result.Simulated &&
 		a.Seed == b.Seed && a.Replications == b.Replications && a.Replications > 0
 }
 
-func sameRun(a, b *result.Set) bool {
+func isSameRun(a, b *result.Set) bool {
 	return canPair(a, b) && a.SpecSHA256 == b.SpecSHA256 && a.Version == b.Version && a.Plane == b.Plane &&
 		slices.Equal(a.Fingerprints, b.Fingerprints)
 }
 
-// A pair is the two results while they are being compared.
-type pair struct {
+// A resultPair holds the two results being compared.
+type resultPair struct {
 	a, b   *result.Set
 	paired bool
 }
 
-// A metric is one that is compared, with its labels.
-type metric struct {
-	name    string
-	known   scenario.Metric
-	columns []string // that rows are made of
+// A selectedMetric is a metric chosen for comparison. Its name includes its labels.
+type selectedMetric struct {
+	name       string
+	definition scenario.Metric
+	columns    []string // statistics to compare, one row each
 }
 
-// choose lists the metrics to compare in the catalogue's order, one without labels
-// before those with.
-func (p *pair) choose(patterns []string) []metric {
-	var out []metric
-	for _, known := range scenario.Metrics() {
-		all := p.names(known.Name)
+// selectMetrics returns the metrics to compare, in the order of the metric catalogue. The unlabeled
+// form of a metric comes before its labeled forms.
+func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
+	var out []selectedMetric
+	for _, definition := range scenario.Metrics() {
+		all := p.labeledNames(definition.Name)
 		for _, name := range all {
-			m := metric{name, known, columns(known)}
+			m := selectedMetric{name, definition, columnsOf(definition)}
 			switch _, labels := result.SplitName(name); {
 			case len(patterns) > 0:
-				m.keep(patterns)
-			case labels != "" && !worthReading(labels, all):
+				m.filterColumns(patterns)
+			case labels != "" && !isShownByDefault(labels, all):
 				continue
 			}
 			if len(m.columns) > 0 {
@@ -128,43 +129,44 @@ func (p *pair) choose(patterns []string) []metric {
 	return out
 }
 
-// keep leaves the columns that a pattern names, by the metric or by the row's title.
-func (m *metric) keep(patterns []string) {
+// filterColumns keeps only the columns for which a pattern matches the metric name or the row
+// title.
+func (m *selectedMetric) filterColumns(patterns []string) {
 	m.columns = slices.DeleteFunc(m.columns, func(column string) bool {
 		title := (&Row{Metric: m.name, Column: column}).Title()
-		return !slices.ContainsFunc(patterns, func(p string) bool { return matches(p, m.name) || matches(p, title) })
+		return !slices.ContainsFunc(patterns, func(p string) bool { return matchesPattern(p, m.name) || matchesPattern(p, title) })
 	})
 }
 
-// worthReading reports whether a metric with these labels says more than the one
-// without: it is one of several with other values of the label, yet of few, and
-// speaks of what a user has named.
-func worthReading(labels string, names []string) bool {
-	const most = 8
-	key := labelKey(labels)
-	same := 0
+// isShownByDefault reports whether a labeled metric adds enough to its unlabeled total to be shown
+// without being requested. The label must have between 2 and 8 values among names, and must
+// identify something that the user named, which excludes brokers and resources.
+func isShownByDefault(labels string, names []string) bool {
+	const maxLabelValues = 8
+	key := firstLabelKey(labels)
+	sameKeyCount := 0
 	for _, name := range names {
-		if _, other := result.SplitName(name); labelKey(other) == key {
-			same++
+		if _, other := result.SplitName(name); firstLabelKey(other) == key {
+			sameKeyCount++
 		}
 	}
-	return same > 1 && same <= most && key != "broker" && key != "resource"
+	return sameKeyCount > 1 && sameKeyCount <= maxLabelValues && key != "broker" && key != "resource"
 }
 
-// labelKey is topic in {topic=events}.
-func labelKey(labels string) string {
+// firstLabelKey returns the key of the first label, such as "topic" for {topic=events}.
+func firstLabelKey(labels string) string {
 	key, _, _ := strings.Cut(strings.Trim(labels, "{}"), "=")
 	return key
 }
 
-// matches reports whether a name fits a pattern, in which * stands for anything.
-func matches(pattern, name string) bool {
+// matchesPattern reports whether name matches pattern, in which * matches any text.
+func matchesPattern(pattern, name string) bool {
 	parts := strings.Split(pattern, "*")
 	if len(parts) == 1 {
 		return pattern == name
 	}
-	name, begins := strings.CutPrefix(name, parts[0])
-	if !begins {
+	name, hasPrefix := strings.CutPrefix(name, parts[0])
+	if !hasPrefix {
 		return false
 	}
 	last := len(parts) - 1
@@ -178,8 +180,9 @@ func matches(pattern, name string) bool {
 	return strings.HasSuffix(name, parts[last])
 }
 
-// names are a metric's names with the labels that either side has, sorted.
-func (p *pair) names(base string) []string {
+// labeledNames returns the sorted full names, including labels, under which the metric base appears
+// in either result.
+func (p *resultPair) labeledNames(base string) []string {
 	var all []string
 	for _, set := range []*result.Set{p.a, p.b} {
 		for i := range set.Metrics {
@@ -192,63 +195,65 @@ func (p *pair) names(base string) []string {
 	return slices.Compact(all)
 }
 
-// missing says why a metric cannot be compared, or "".
-func (p *pair) missing(m metric) string {
-	a, b := p.sees(p.a, m), p.sees(p.b, m)
+// skipReason returns the reason why a metric cannot be compared, or "" if it can.
+func (p *resultPair) skipReason(m selectedMetric) string {
+	a, b := p.presenceIn(p.a, m), p.presenceIn(p.b, m)
 	switch {
-	case !a.there:
+	case !a.exists:
 		return "only B has it"
-	case !b.there:
+	case !b.exists:
 		return "only A has it"
-	case a.observed == 0 && b.observed == 0:
+	case a.observedRuns == 0 && b.observedRuns == 0:
 		return "neither observed it"
-	case a.observed == 0:
-		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observed, p.b.Replications)
-	case b.observed == 0:
-		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a.observed, p.a.Replications)
+	case a.observedRuns == 0:
+		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRuns, p.b.Replications)
+	case b.observedRuns == 0:
+		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a.observedRuns, p.a.Replications)
 	}
 	return ""
 }
 
-// A seen metric is whether a result has it, and in how many replications.
-type seen struct {
-	there    bool
-	observed int
+// metricPresence records whether a result contains a metric, and in how many replications the
+// metric was observed.
+type metricPresence struct {
+	exists       bool
+	observedRuns int
 }
 
-func (p *pair) sees(s *result.Set, m metric) seen {
-	found, there := s.Metric(m.name)
-	if !there || found.Kind != m.known.Kind {
-		return seen{}
+func (p *resultPair) presenceIn(s *result.Set, m selectedMetric) metricPresence {
+	found, ok := s.Metric(m.name)
+	if !ok || found.Kind != m.definition.Kind {
+		return metricPresence{}
 	}
-	return seen{true, len(result.Observed(valuesOf(s, found, columns(m.known)[0])))}
+	return metricPresence{true, len(result.DropNaN(valuesPerRun(s, found, columnsOf(m.definition)[0])))}
 }
 
-// columns are the values a replication that rows are made of.
-func columns(known scenario.Metric) []string {
+// columnsOf returns the per-replication statistics of a metric that are compared. Each becomes one
+// row.
+func columnsOf(definition scenario.Metric) []string {
 	switch {
-	case known.Kind != scenario.DistributionKind:
+	case definition.Kind != scenario.DistributionMetric:
 		return []string{"value"}
-	case known.Unit == "s" || known.Unit == "records":
+	case definition.Unit == "s" || definition.Unit == "records":
 		return []string{"p50", "p99", "max"}
 	}
 	return []string{"mean", "max"}
 }
 
-// valuesOf are one value a replication, NaN where there was nothing; nines of a
-// replication that lost nothing are infinite.
-func valuesOf(s *result.Set, m *result.Metric, column string) []float64 {
+// valuesPerRun returns one value of a metric's column for each replication, or NaN where nothing
+// was observed. A nines metric is infinite for a replication that lost no records.
+func valuesPerRun(s *result.Set, m *result.Metric, column string) []float64 {
 	if column == "value" {
 		return s.Values(m)
 	}
 	return m.Column(column)
 }
 
-// confidence is that of every interval.
-const confidence = 0.95
+// confidenceLevel is the confidence level of all intervals in a comparison.
+const confidenceLevel = 0.95
 
-// bounded marks ends that the data cannot bound.
-func bounded(i stats.Interval) (low, high float64) {
+// finiteBounds returns the ends of an interval, with NaN in place of an infinite end.
+func finiteBounds(i stats.Interval) (low, high float64) {
 	low, high = i.Low, i.High
 	if math.IsInf(low, -1) {
 		low = math.NaN()

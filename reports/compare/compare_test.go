@@ -10,46 +10,47 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A world makes replications in which everything that two sides share is drawn once.
-type world struct {
+// A fakeScenario defines the metric values of each replication r of a test result. Values are
+// functions of r, so two results can share their noise.
+type fakeScenario struct {
 	stall, lost func(r int) float64
-	extra       func(r int, run *resulttest.Run)
+	addMetrics  func(r int, run *resulttest.RunBuilder)
 }
 
-// set is n replications of a world.
-func set(t *testing.T, n int, seed uint64, w world) *result.Set {
+// buildSet returns a result with n replications of a fake scenario.
+func buildSet(t *testing.T, n int, seed uint64, w fakeScenario) *result.Set {
 	t.Helper()
-	var runs []*resulttest.Run
+	var runs []*resulttest.RunBuilder
 	for r := range n {
 		lost := 0.0
 		if w.lost != nil {
 			lost = w.lost(r)
 		}
-		run := resulttest.NewRun().Count("acked", 10_000).Count("delivered", 10_000-lost).Count("lost.acked", lost)
+		run := resulttest.NewRunBuilder().Count("acked", 10_000).Count("delivered", 10_000-lost).Count("lost.acked", lost)
 		if w.stall != nil {
 			run.Value("produce.stall", w.stall(r))
 		}
-		if w.extra != nil {
-			w.extra(r, run)
+		if w.addMetrics != nil {
+			w.addMetrics(r, run)
 		}
 		runs = append(runs, run)
 	}
-	h := resulttest.Header()
+	h := resulttest.SampleHeader()
 	h.Seed = seed
-	return resulttest.Set(t, h, runs...)
+	return resulttest.NewSet(t, h, runs...)
 }
 
-// held is B held against A at 5 %.
-func held(t *testing.T, a, b *result.Set, change ...func(*compare.Options)) *compare.Comparison {
+// mustCompare compares b with a at the 5 % significance level, and fails the test on error.
+func mustCompare(t *testing.T, a, b *result.Set, change ...func(*compare.Options)) *compare.Comparison {
 	t.Helper()
 	if a != b {
-		b.SpecSHA256 = "0" + b.SpecSHA256[1:] // another scenario
+		b.SpecSHA256 = "0" + b.SpecSHA256[1:] // make b look like a different scenario
 	}
 	o := compare.Options{Version: "0.1.0", Alpha: 0.05}
 	for _, c := range change {
@@ -62,15 +63,15 @@ func held(t *testing.T, a, b *result.Set, change ...func(*compare.Options)) *com
 	return got
 }
 
-func gate(percent float64) func(*compare.Options) {
-	return func(o *compare.Options) { o.Gate, o.Percent = true, percent }
+func withGate(percent float64) func(*compare.Options) {
+	return func(o *compare.Options) { o.FailOnRegression, o.TolerancePercent = true, percent }
 }
 
-func only(patterns ...string) func(*compare.Options) {
-	return func(o *compare.Options) { o.Metrics = patterns }
+func withMetrics(patterns ...string) func(*compare.Options) {
+	return func(o *compare.Options) { o.MetricPatterns = patterns }
 }
 
-func find(t *testing.T, c *compare.Comparison, title string) *compare.Row {
+func findRow(t *testing.T, c *compare.Comparison, title string) *compare.Row {
 	t.Helper()
 	for i := range c.Rows {
 		if c.Rows[i].Title() == title {
@@ -81,128 +82,131 @@ func find(t *testing.T, c *compare.Comparison, title string) *compare.Row {
 	return nil
 }
 
-// noise is a value a replication, the same for both sides.
-func noise(seed uint64) func(r int) float64 {
+// normalNoise returns a function that gives a deterministic standard normal value for each
+// replication, so that both results can share it.
+func normalNoise(seed uint64) func(r int) float64 {
 	return func(r int) float64 {
 		s := rng.New(seed, "contrast", string(rune('a'+r%26))+string(rune('a'+r/26)))
 		return s.Norm()
 	}
 }
 
-// TestTwinsShowWhatSamplesHide: a stall that is 1 % longer in every replication is
-// seen at once among twins; among samples whose spread is 10 % it is not.
-func TestTwinsShowWhatSamplesHide(t *testing.T) {
+// TestPairedTestDetectsSmallShiftThatUnpairedMisses checks that a stall that is 1 % longer in every
+// replication is detected in paired results, but not in independent samples with a 10 % spread.
+func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	t.Parallel()
-	common, own := noise(1), noise(2)
-	short := world{stall: func(r int) float64 { return 10 + common(r) }}
-	long := world{stall: func(r int) float64 { return 10.1 + common(r) + 0.01*own(r) }}
-	twins := held(t, set(t, 20, 1, short), set(t, 20, 1, long))
-	row := find(t, twins, "produce.stall")
-	if !twins.Paired || row.Verdict != compare.Worse || row.AdjustedP > 1e-5 {
-		t.Errorf("twins: paired %v, %s, p = %v; want worse", twins.Paired, row.Verdict, row.AdjustedP)
+	common, independent := normalNoise(1), normalNoise(2)
+	short := fakeScenario{stall: func(r int) float64 { return 10 + common(r) }}
+	long := fakeScenario{stall: func(r int) float64 { return 10.1 + common(r) + 0.01*independent(r) }}
+	paired := mustCompare(t, buildSet(t, 20, 1, short), buildSet(t, 20, 1, long))
+	row := findRow(t, paired, "produce.stall")
+	if !paired.Paired || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
+		t.Errorf("twins: paired %v, %s, p = %v; want worse", paired.Paired, row.Verdict, row.AdjustedPValue)
 	}
-	if d := row.PairDifference; d == nil || math.Abs(float64(d.Value)-0.1) > 0.01 || d.Low > 0.1 || d.High < 0.1 {
+	if d := row.PairedDifference; d == nil || math.Abs(float64(d.Value)-0.1) > 0.01 || d.Low > 0.1 || d.High < 0.1 {
 		t.Errorf("the difference in a pair is %+v, want 0.1 s and an interval around it", d)
 	}
-	samples := held(t, set(t, 20, 1, short), set(t, 20, 2, long))
-	if row := find(t, samples, "produce.stall"); samples.Paired || row.Verdict != compare.Nothing || row.PairDifference != nil {
-		t.Errorf("samples: paired %v, %s; want ~", samples.Paired, row.Verdict)
+	unpaired := mustCompare(t, buildSet(t, 20, 1, short), buildSet(t, 20, 2, long))
+	if row := findRow(t, unpaired, "produce.stall"); unpaired.Paired || row.Verdict != compare.NotSignificant || row.PairedDifference != nil {
+		t.Errorf("samples: paired %v, %s; want ~", unpaired.Paired, row.Verdict)
 	}
-	if !strings.Contains(strings.Join(samples.Design, " "), "the seeds are 1 and 2") {
-		t.Errorf("nothing says why they are no twins: %v", samples.Design)
+	if !strings.Contains(strings.Join(unpaired.Methodology, " "), "the seeds are 1 and 2") {
+		t.Errorf("nothing says why they are no twins: %v", unpaired.Methodology)
 	}
 }
 
-// TestRareLossesAreMeans: where most replications lose nothing both medians are 0,
-// and the mean says what differs.
-func TestRareLossesAreMeans(t *testing.T) {
+// TestRareLossesAreComparedByMean checks that the mean is used when most replications lose nothing,
+// because both medians are then 0.
+func TestRareLossesAreComparedByMean(t *testing.T) {
 	t.Parallel()
-	every := func(k int, n float64) world {
-		return world{lost: func(r int) float64 {
+	every := func(k int, n float64) fakeScenario {
+		return fakeScenario{lost: func(r int) float64 {
 			if r%k == 0 {
 				return n
 			}
 			return 0
 		}}
 	}
-	c := held(t, set(t, 60, 1, every(5, 100)), set(t, 60, 1, every(60, 0)))
-	row := find(t, c, "records.lost.acked")
-	if row.Centre != "mean" || row.A.Value != 20 || row.B.Value != 0 || row.Verdict != compare.Better {
-		t.Errorf("lost.acked: %s of %v and %v, %s; want the means 20 and 0, better", row.Centre, row.A.Value, row.B.Value, row.Verdict)
+	c := mustCompare(t, buildSet(t, 60, 1, every(5, 100)), buildSet(t, 60, 1, every(60, 0)))
+	row := findRow(t, c, "records.lost.acked")
+	if row.Estimator != "mean" || row.A.Value != 20 || row.B.Value != 0 || row.Verdict != compare.Better {
+		t.Errorf("lost.acked: %s of %v and %v, %s; want the means 20 and 0, better", row.Estimator, row.A.Value, row.B.Value, row.Verdict)
 	}
 	if row.B.High <= 0 {
 		t.Errorf("what 60 quiet replications leave room for is %v, want more than 0", row.B.High)
 	}
-	// 12 of 60 pairs differ, all to one side: the sign test.
-	if want := math.Ldexp(1, -11); math.Abs(float64(row.P)-want) > 1e-12 {
-		t.Errorf("p = %v, want %v", row.P, want)
+	// 12 of the 60 pairs differ, all in the same direction, so the p-value equals that of the sign
+	// test.
+	if want := math.Ldexp(1, -11); math.Abs(float64(row.PValue)-want) > 1e-12 {
+		t.Errorf("p = %v, want %v", row.PValue, want)
 	}
-	nines := find(t, c, "durability.acked.nines")
-	if nines.SameAs != "durability.acked" || nines.Verdict != compare.Better || !nines.B.Bound || !math.IsNaN(float64(nines.Difference)) {
+	nines := findRow(t, c, "durability.acked.nines")
+	if nines.DuplicateOf != "durability.acked" || nines.Verdict != compare.Better || !nines.B.IsBound || !math.IsNaN(float64(nines.Difference)) {
 		t.Errorf("nines: %+v; want the share's verdict, a bound, and no difference", nines)
 	}
-	if share := find(t, c, "durability.acked"); share.Centre != "pooled" || math.Abs(float64(share.Difference)-0.002) > 1e-9 {
-		t.Errorf("durability: %s, +%v; want pooled, +0.002", share.Centre, share.Difference)
+	if share := findRow(t, c, "durability.acked"); share.Estimator != "pooled" || math.Abs(float64(share.Difference)-0.002) > 1e-9 {
+		t.Errorf("durability: %s, +%v; want pooled, +0.002", share.Estimator, share.Difference)
 	}
 }
 
-// TestEqualRowsAreNotTested: what is the same in each pair, or the same number as
-// another row, takes no part in the tests.
+// TestEqualRowsAreNotTested checks that a row is excluded from the significance tests if it is
+// equal in every pair or duplicates another row.
 func TestEqualRowsAreNotTested(t *testing.T) {
 	t.Parallel()
-	common, own := noise(1), noise(3)
-	with := func(shift float64) world {
-		return world{
-			stall: func(r int) float64 { return 10 + common(r) + shift*own(r) },
-			extra: func(r int, run *resulttest.Run) {
-				run.Value("rebalance.pause", 10+common(r)+shift*own(r)).Value("elections.clean", float64(r%3)).
+	common, independent := normalNoise(1), normalNoise(3)
+	scenario := func(shift float64) fakeScenario {
+		return fakeScenario{
+			stall: func(r int) float64 { return 10 + common(r) + shift*independent(r) },
+			addMetrics: func(r int, run *resulttest.RunBuilder) {
+				run.Value("rebalance.pause", 10+common(r)+shift*independent(r)).Value("elections.clean", float64(r%3)).
 					Value("lag.drain", math.NaN())
 			},
 		}
 	}
-	c := held(t, set(t, 20, 1, with(0)), set(t, 20, 1, with(1)))
-	if c.Tested != 1 {
-		t.Errorf("%d rows were tested, want 1", c.Tested)
+	c := mustCompare(t, buildSet(t, 20, 1, scenario(0)), buildSet(t, 20, 1, scenario(1)))
+	if c.TestedRows != 1 {
+		t.Errorf("%d rows were tested, want 1", c.TestedRows)
 	}
-	if row := find(t, c, "rebalance.pause"); row.SameAs != "produce.stall" || row.P != find(t, c, "produce.stall").P {
+	if row := findRow(t, c, "rebalance.pause"); row.DuplicateOf != "produce.stall" || row.PValue != findRow(t, c, "produce.stall").PValue {
 		t.Errorf("rebalance.pause: %+v; want the same as produce.stall", row)
 	}
 	for _, title := range []string{"elections.clean", "records.acked", "records.lost.acked", "durability.acked"} {
-		if row := find(t, c, title); row.Verdict != compare.Equal {
+		if row := findRow(t, c, title); row.Verdict != compare.Equal {
 			t.Errorf("%s: %s, want =", title, row.Verdict)
 		}
 	}
-	if len(c.Absent) != 1 || c.Absent[0].Metric != "lag.drain" || c.Absent[0].Reason != "neither observed it" {
-		t.Errorf("not compared: %v, want lag.drain", c.Absent)
+	if len(c.Skipped) != 1 || c.Skipped[0].Metric != "lag.drain" || c.Skipped[0].Reason != "neither observed it" {
+		t.Errorf("not compared: %v, want lag.drain", c.Skipped)
 	}
-	// Samples that only have the same values in each pair may still differ.
-	c = held(t, set(t, 20, 1, with(0)), set(t, 20, 2, with(0)))
-	if row := find(t, c, "elections.clean"); row.Verdict != compare.Nothing {
+	// Unpaired samples are not reported as equal just because their values match run by run.
+	c = mustCompare(t, buildSet(t, 20, 1, scenario(0)), buildSet(t, 20, 2, scenario(0)))
+	if row := findRow(t, c, "elections.clean"); row.Verdict != compare.NotSignificant {
 		t.Errorf("unpaired: elections.clean is %s, want ~", row.Verdict)
 	}
 }
 
-// TestFalseAlarms: of 400 comparisons of equal laws, twins and samples, at most 5 %
-// say that anything differs, four standard errors of that (4.4 %) allowed; and some
-// do, since the adjustment is not that careful for a dozen rows.
-func TestFalseAlarms(t *testing.T) {
-	effort.Slow(t)
+// TestFalsePositiveRateStaysWithinAlpha runs 400 comparisons of identical distributions, both
+// paired and unpaired. At most 5 % may report a difference, with a tolerance of four standard
+// errors (4.4 %). At least one must, because Holm's adjustment is not very conservative for a dozen
+// rows.
+func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const runs, n = 400, 12
 	s := rng.New(5, "contrast", "null")
-	draw := func() world {
+	draw := func() fakeScenario {
 		values := make([][]float64, n)
 		for r := range values {
 			for range 9 {
 				values[r] = append(values[r], 5+s.Norm())
 			}
-			values[r][1] = values[r][0] + 0.1*values[r][1] // rows hang together
-			values[r][2] = math.Round(values[r][2])        // and have ties
+			values[r][1] = values[r][0] + 0.1*values[r][1] // make two rows correlated
+			values[r][2] = math.Round(values[r][2])        // round to create tied values
 		}
-		return world{
+		return fakeScenario{
 			stall: func(r int) float64 { return values[r][0] },
 			lost:  func(r int) float64 { return max(math.Round(values[r][8]-5), 0) },
-			extra: func(r int, run *resulttest.Run) {
+			addMetrics: func(r int, run *resulttest.RunBuilder) {
 				for i, name := range []string{"rebalance.pause", "elections.clean", "under_replicated.time", "leaderless.time", "lag.drain", "consumers.time", "broker.utilization"} {
 					run.Value(name, values[r][i+1])
 				}
@@ -210,40 +214,40 @@ func TestFalseAlarms(t *testing.T) {
 		}
 	}
 	for _, seedOfB := range []uint64{1, 2} {
-		alarms := 0
+		falsePositives := 0
 		for range runs {
-			c := held(t, set(t, n, 1, draw()), set(t, n, seedOfB, draw()))
+			c := mustCompare(t, buildSet(t, n, 1, draw()), buildSet(t, n, seedOfB, draw()))
 			if slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
 				return r.Verdict == compare.Better || r.Verdict == compare.Worse || r.Verdict == compare.Differs
 			}) {
-				alarms++
+				falsePositives++
 			}
 		}
-		t.Logf("seed of B %d: %d false alarms in %d comparisons", seedOfB, alarms, runs)
-		if share := float64(alarms) / runs; share > 0.05+0.044 || alarms == 0 {
-			t.Errorf("seed of B %d: %d of %d comparisons of equal laws say that something differs", seedOfB, alarms, runs)
+		t.Logf("seed of B %d: %d false alarms in %d comparisons", seedOfB, falsePositives, runs)
+		if share := float64(falsePositives) / runs; share > 0.05+0.044 || falsePositives == 0 {
+			t.Errorf("seed of B %d: %d of %d comparisons of equal laws say that something differs", seedOfB, falsePositives, runs)
 		}
 	}
 }
 
-func TestGate(t *testing.T) {
+func TestRegressionGateExitCodes(t *testing.T) {
 	t.Parallel()
-	common, own := noise(1), noise(2)
-	stall := func(longer float64) world {
-		return world{stall: func(r int) float64 { return (10 + common(r)) * (1 + longer + 0.001*own(r)) }}
+	common, independent := normalNoise(1), normalNoise(2)
+	stall := func(longer float64) fakeScenario {
+		return fakeScenario{stall: func(r int) float64 { return (10 + common(r)) * (1 + longer + 0.001*independent(r)) }}
 	}
-	available := func(share float64) world {
-		return world{extra: func(r int, run *resulttest.Run) {
-			run.Ratio("produce.availability", 1000*share+0.01*own(r), 1000)
+	available := func(share float64) fakeScenario {
+		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) {
+			run.Ratio("produce.availability", 1000*share+0.01*independent(r), 1000)
 		}}
 	}
-	elections := func(more float64) world {
-		return world{extra: func(r int, run *resulttest.Run) { run.Value("elections.clean", 4+more) }}
+	elections := func(more float64) fakeScenario {
+		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) { run.Value("elections.clean", 4+more) }}
 	}
 	for _, c := range []struct {
 		name    string
 		n       int
-		a, b    world
+		a, b    fakeScenario
 		percent float64
 		want    int
 	}{
@@ -256,47 +260,47 @@ func TestGate(t *testing.T) {
 		{"what is missing of a share counts: twice as much is down", 20, available(0.999), available(0.998), 50, 99},
 		{"a tenth more is down", 20, available(0.99), available(0.989), 50, 0},
 		{"what has no direction is no regression", 20, elections(0), elections(9), 0, 0},
-		{"losses where there were none are infinitely worse", 60, world{}, world{lost: func(r int) float64 { return float64(r % 2) }}, 1000, 99},
+		{"losses where there were none are infinitely worse", 60, fakeScenario{}, fakeScenario{lost: func(r int) float64 { return float64(r % 2) }}, 1000, 99},
 	} {
-		got := held(t, set(t, c.n, 1, c.a), set(t, c.n, 1, c.b), gate(c.percent))
+		got := mustCompare(t, buildSet(t, c.n, 1, c.a), buildSet(t, c.n, 1, c.b), withGate(c.percent))
 		if got.ExitCode() != c.want {
-			t.Errorf("%s: exit code %d, want %d (%s)", c.name, got.ExitCode(), c.want, got.Gate.Words)
+			t.Errorf("%s: exit code %d, want %d (%s)", c.name, got.ExitCode(), c.want, got.Gate.Message)
 		}
-		if marked := slices.ContainsFunc(got.Rows, func(r compare.Row) bool { return r.Regression }); marked != (c.want == 99) {
+		if marked := slices.ContainsFunc(got.Rows, func(r compare.Row) bool { return r.IsRegression }); marked != (c.want == 99) {
 			t.Errorf("%s: a row is marked %v", c.name, marked)
 		}
 	}
-	one := set(t, 3, 1, stall(0))
-	if got := held(t, one, one, gate(0)); got.ExitCode() != 0 || !got.SameRun {
-		t.Errorf("one run with itself: exit code %d, the same run %v", got.ExitCode(), got.SameRun)
+	one := buildSet(t, 3, 1, stall(0))
+	if got := mustCompare(t, one, one, withGate(0)); got.ExitCode() != 0 || !got.IsSameRun {
+		t.Errorf("one run with itself: exit code %d, the same run %v", got.ExitCode(), got.IsSameRun)
 	}
-	if got := held(t, one, set(t, 3, 1, stall(0.1))); got.ExitCode() != 0 {
+	if got := mustCompare(t, one, buildSet(t, 3, 1, stall(0.1))); got.ExitCode() != 0 {
 		t.Errorf("without a gate: exit code %d", got.ExitCode())
 	}
 }
 
-// TestGeometricMean by hand: stalls of 10 s and 20 s, pauses of 9 s and 4 s: the
-// mean of a factor of 2 and one of 4/9 is √(8/9); a drain of 0 has no factor, and
-// leaves of which more is better take no part.
+// TestGeometricMean checks a case computed by hand. Stalls of 10 s and 20 s give a factor of 2, and
+// pauses of 9 s and 4 s a factor of 4/9, so the mean is √(8/9). A drain time of 0 has no factor,
+// and metrics for which higher is better are excluded.
 func TestGeometricMean(t *testing.T) {
 	t.Parallel()
-	with := func(stall, pause float64) world {
-		return world{stall: func(int) float64 { return stall }, extra: func(r int, run *resulttest.Run) {
+	scenario := func(stall, pause float64) fakeScenario {
+		return fakeScenario{stall: func(int) float64 { return stall }, addMetrics: func(r int, run *resulttest.RunBuilder) {
 			run.Value("rebalance.pause", pause).Value("lag.drain", 0).Ratio("produce.availability", 1, stall)
 		}}
 	}
-	c := held(t, set(t, 8, 1, with(10, 9)), set(t, 8, 1, with(20, 4)))
-	i := slices.IndexFunc(c.Means, func(m compare.Mean) bool { return m.Group == "times" })
-	if i < 0 || math.Abs(float64(c.Means[i].Ratio)-math.Sqrt(8./9)) > 1e-12 || c.Means[i].Rows != 2 || c.Means[i].Of != 3 {
-		t.Errorf("geometric means: %+v, want √(8/9) of 2 of 3 rows", c.Means)
+	c := mustCompare(t, buildSet(t, 8, 1, scenario(10, 9)), buildSet(t, 8, 1, scenario(20, 4)))
+	i := slices.IndexFunc(c.GeometricMeans, func(m compare.GeometricMean) bool { return m.Group == "times" })
+	if i < 0 || math.Abs(float64(c.GeometricMeans[i].Ratio)-math.Sqrt(8./9)) > 1e-12 || c.GeometricMeans[i].IncludedRows != 2 || c.GeometricMeans[i].TotalRows != 3 {
+		t.Errorf("geometric means: %+v, want √(8/9) of 2 of 3 rows", c.GeometricMeans)
 	}
 }
 
-func TestWarnings(t *testing.T) {
+func TestComparisonWarnings(t *testing.T) {
 	t.Parallel()
-	stall := world{stall: func(r int) float64 { return 10 + noise(1)(r) }}
-	long := func(shift float64) world {
-		return world{stall: func(r int) float64 { return 10 + shift + noise(2)(r) }, extra: func(r int, run *resulttest.Run) {
+	stall := fakeScenario{stall: func(r int) float64 { return 10 + normalNoise(1)(r) }}
+	long := func(shift float64) fakeScenario {
+		return fakeScenario{stall: func(r int) float64 { return 10 + shift + normalNoise(2)(r) }, addMetrics: func(r int, run *resulttest.RunBuilder) {
 			if r == 0 {
 				run.Warn("the fault named nothing")
 			}
@@ -305,7 +309,7 @@ func TestWarnings(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(a, b *result.Set)
-		want   string // "" for none
+		want   string // expected warning; "" for none
 	}{
 		{"nothing is odd", func(_, b *result.Set) { b.Warnings = nil }, ""},
 		{"its own", func(_, _ *result.Set) {}, "B: the fault named nothing (in 1 of 20 runs)"},
@@ -339,9 +343,9 @@ func TestWarnings(t *testing.T) {
 			m.Samples[0].Values[4] = math.NaN()
 		}, "produce.stall had a value in 20 of 20 runs of A and in 19 of 20 of B"},
 	} {
-		a, b := set(t, 20, 1, stall), set(t, 20, 1, long(0.1))
+		a, b := buildSet(t, 20, 1, stall), buildSet(t, 20, 1, long(0.1))
 		c.change(a, b)
-		got := held(t, a, b).Warnings
+		got := mustCompare(t, a, b).Warnings
 		if c.want == "" && len(got) > 0 {
 			t.Errorf("%s: %v", c.name, got)
 		}
@@ -349,42 +353,42 @@ func TestWarnings(t *testing.T) {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
-	few := held(t, set(t, 4, 1, stall), set(t, 4, 1, long(5))).Warnings
+	few := mustCompare(t, buildSet(t, 4, 1, stall), buildSet(t, 4, 1, long(5))).Warnings
 	if !strings.Contains(strings.Join(few, "\n"), "4 runs can never show a difference at 5 %") {
 		t.Errorf("four replications of one row: %q", few)
 	}
 }
 
-// TestEnoughIsEnough: the number of replications that the warning asks for is the
-// least that can show a difference, with twins and with samples.
-func TestEnoughIsEnough(t *testing.T) {
+// TestWarningSuggestsMinimumRunCount checks that the number of replications suggested by the
+// warning is the smallest that can show a difference, for both paired and unpaired results.
+func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 	t.Parallel()
-	apart := func(n int, seed uint64) *compare.Comparison {
-		low := world{stall: func(r int) float64 { return 10 + 0.1*noise(1)(r) }}
-		high := world{stall: func(r int) float64 { return 20 + 0.1*noise(2)(r) }}
-		return held(t, set(t, n, 1, low), set(t, n, seed, high), only("produce.stall"))
+	compareRuns := func(n int, seed uint64) *compare.Comparison {
+		low := fakeScenario{stall: func(r int) float64 { return 10 + 0.1*normalNoise(1)(r) }}
+		high := fakeScenario{stall: func(r int) float64 { return 20 + 0.1*normalNoise(2)(r) }}
+		return mustCompare(t, buildSet(t, n, 1, low), buildSet(t, n, seed, high), withMetrics("produce.stall"))
 	}
-	for seed, enough := range map[uint64]int{1: 6, 2: 4} { // 2·2⁻⁶ = 0.031, 2/C(8,4) = 0.029
-		if c := apart(enough, seed); find(t, c, "produce.stall").Verdict != compare.Worse || len(c.Warnings) > 0 {
-			t.Errorf("seed of B %d, %d replications: %s, %v", seed, enough, c.Rows[0].Verdict, c.Warnings)
+	for seed, minRuns := range map[uint64]int{1: 6, 2: 4} { // smallest p-values: 2·2⁻⁶ = 0.031 paired, 2/C(8,4) = 0.029 unpaired
+		if c := compareRuns(minRuns, seed); findRow(t, c, "produce.stall").Verdict != compare.Worse || len(c.Warnings) > 0 {
+			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns, c.Rows[0].Verdict, c.Warnings)
 		}
-		c := apart(enough-1, seed)
-		if find(t, c, "produce.stall").Verdict != compare.Nothing || len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], string(rune('0'+enough))+" or more a side can") {
-			t.Errorf("seed of B %d, %d replications: %s, %v", seed, enough-1, c.Rows[0].Verdict, c.Warnings)
+		c := compareRuns(minRuns-1, seed)
+		if findRow(t, c, "produce.stall").Verdict != compare.NotSignificant || len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], string(rune('0'+minRuns))+" or more a side can") {
+			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns-1, c.Rows[0].Verdict, c.Warnings)
 		}
 	}
 }
 
-func TestMetricsAreChosen(t *testing.T) {
+func TestMetricSelection(t *testing.T) {
 	t.Parallel()
-	with := world{stall: func(int) float64 { return 1 }, extra: func(_ int, run *resulttest.Run) {
+	scenario := fakeScenario{stall: func(int) float64 { return 1 }, addMetrics: func(_ int, run *resulttest.RunBuilder) {
 		run.Value("produce.stall{topic=a}", 1).Value("produce.stall{topic=b}", 1).Value("lag.drain", 2).Value("lag.drain{group=g}", 2).
 			Value("broker.utilization{broker=1}", 0.5).Value("broker.utilization{broker=2}", 0.5).Distribution("produce.latency", 1, 2)
 	}}
-	a := set(t, 8, 1, with)
+	a := buildSet(t, 8, 1, scenario)
 	titles := func(patterns ...string) string {
 		var out []string
-		for _, r := range held(t, a, a, only(patterns...)).Rows {
+		for _, r := range mustCompare(t, a, a, withMetrics(patterns...)).Rows {
 			out = append(out, r.Title())
 		}
 		return strings.Join(out, " ")
@@ -403,26 +407,26 @@ func TestMetricsAreChosen(t *testing.T) {
 			t.Errorf("%s: %s, want %s", pattern, got, want)
 		}
 	}
-	// Unasked: several labels that a user has named, and no brokers; one label says
-	// what the total says.
+	// By default, labeled metrics are shown only if the label has several user-defined values.
+	// Brokers are left out, and a single label value would only repeat the total.
 	all := titles()
 	for name, want := range map[string]bool{"produce.stall{topic=a}": true, "lag.drain{group=g}": false, "broker.utilization{broker=1}": false} {
 		if strings.Contains(all, name) != want {
 			t.Errorf("%s is shown unasked: %v, want %v", name, !want, want)
 		}
 	}
-	if _, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: a}, compare.Options{Alpha: 0.05, Metrics: []string{"no.such*"}}); err == nil {
+	if _, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: a}, compare.Options{Alpha: 0.05, MetricPatterns: []string{"no.such*"}}); err == nil {
 		t.Error("a pattern that fits nothing was taken")
 	}
 }
 
-func TestJSON(t *testing.T) {
+func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	t.Parallel()
-	w := world{stall: func(r int) float64 { return float64(r) }, lost: func(r int) float64 { return float64(r % 2) }}
-	a, b := set(t, 6, 1, world{stall: w.stall}), set(t, 6, 1, w)
+	w := fakeScenario{stall: func(r int) float64 { return float64(r) }, lost: func(r int) float64 { return float64(r % 2) }}
+	a, b := buildSet(t, 6, 1, fakeScenario{stall: w.stall}), buildSet(t, 6, 1, w)
 	var first, second bytes.Buffer
 	for _, to := range []*bytes.Buffer{&first, &second} {
-		if err := held(t, a, b, gate(0)).WriteJSON(to); err != nil {
+		if err := mustCompare(t, a, b, withGate(0)).WriteJSON(to); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -433,7 +437,7 @@ func TestJSON(t *testing.T) {
 	if err := json.Unmarshal(first.Bytes(), &read); err != nil {
 		t.Fatal(err)
 	}
-	if row := find(t, &read, "durability.acked.nines"); !row.A.Bound || !math.IsNaN(float64(row.Difference)) {
+	if row := findRow(t, &read, "durability.acked.nines"); !row.A.IsBound || !math.IsNaN(float64(row.Difference)) {
 		t.Errorf("nines came back as %+v", row)
 	}
 	if read.Gate == nil || read.Gate.Verdict != compare.GateNoData {
@@ -441,17 +445,18 @@ func TestJSON(t *testing.T) {
 	}
 }
 
-// TestNobodyIsBetterForAskingNoAcknowledgement: with acks=0 there is no acknowledged record to lose.
-func TestNobodyIsBetterForAskingNoAcknowledgement(t *testing.T) {
+// TestAcksZeroIsNotRatedBetterOnAckedLoss checks that acks=0 does not count as an improvement
+// merely because there are no acknowledged records to lose.
+func TestAcksZeroIsNotRatedBetterOnAckedLoss(t *testing.T) {
 	t.Parallel()
-	heard := set(t, 12, 1, world{lost: func(r int) float64 { return 600 + float64(r) }})
-	unheard := set(t, 12, 1, world{})
-	if c := held(t, unheard, heard, only("records.lost.acked"), gate(0)); c.Gate.Verdict != compare.GateFail {
+	acked := buildSet(t, 12, 1, fakeScenario{lost: func(r int) float64 { return 600 + float64(r) }})
+	acksZero := buildSet(t, 12, 1, fakeScenario{})
+	if c := mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withGate(0)); c.Gate.Verdict != compare.GateFail {
 		t.Fatalf("a change that loses 600 records passes: %+v", c.Gate)
 	}
-	unheard.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=0"}}}
-	for _, c := range []*compare.Comparison{held(t, heard, unheard, only("records.lost.acked"), gate(0)), held(t, unheard, heard, only("records.lost.acked"), gate(0))} {
-		if got := find(t, c, "records.lost.acked").Verdict; got != compare.Differs || c.Gate.Verdict != compare.GatePass {
+	acksZero.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=0"}}}
+	for _, c := range []*compare.Comparison{mustCompare(t, acked, acksZero, withMetrics("records.lost.acked"), withGate(0)), mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withGate(0))} {
+		if got := findRow(t, c, "records.lost.acked").Verdict; got != compare.Differs || c.Gate.Verdict != compare.GatePass {
 			t.Errorf("records.lost.acked: %v, gate %+v", got, c.Gate)
 		}
 	}

@@ -1,45 +1,42 @@
-// Package compare holds one result against another: A, what is known, and B, what
-// is asked about. It is to two results what benchstat is to two sets of benchmarks.
+// Package compare compares two results: A, the baseline, and B, the candidate. It does for two
+// results what benchstat does for two sets of benchmarks.
 //
-// # Pairs
+// # Pairing
 //
-// Every random number of a replication is drawn from a stream named by seed,
-// entity and purpose, so that replication r of two scenarios with one seed meets
-// the same arrivals, the same delays and the same phases as far as both have the
-// same entities (common random numbers). Where both sides are simulated, with one
-// seed and equally many replications, replication r of A is therefore held against
-// replication r of B, and what both share cancels out. Anything else is compared as
-// two independent samples; of one seed and different numbers of replications they
-// are not quite independent, which makes differences harder to see and never
-// invents one.
+// Every random number of a replication comes from a stream identified by seed, entity and purpose.
+// Replication r of two scenarios with the same seed therefore sees the same arrivals, delays and
+// phases for the entities that both scenarios have (common random numbers). If both results are
+// simulated with the same seed and the same number of replications, replication r of A is compared
+// with replication r of B, and their shared noise cancels out. All other results are compared as
+// two independent samples. Results with the same seed but different numbers of replications are not
+// fully independent, which makes differences harder to detect but never creates a false one.
 //
 // # Rows
 //
-// A row is one value a replication: a count, gauge or ratio; p50, p99 and max of a
-// distribution of times or records; mean and max of one of rates or members. Its
-// centre is the median with the interval of order statistics; for ratios and nines
-// it is the pooled one, with the result's own interval. Where the medians of both
-// sides are equal and the values are not (losses, which most replications do not
-// have), the centre is the mean.
+// A row compares one value per replication: a count, gauge or ratio; the p50, p99 or maximum of a
+// distribution of times or records; or the mean or maximum of a distribution of rates or member
+// counts. The central estimate of a row is the median, with a confidence interval from order
+// statistics. Ratios and nines use the pooled value and the result's own interval. If the two
+// medians are equal but the values are not, as with losses that most replications do not have, the
+// mean is used.
 //
-// A row that is the same number as an earlier one in every replication of both
-// sides is left out of the tests, as are nines, which rank as the share that they
-// are made of.
+// A row that equals an earlier row in every replication of both results is not tested. Nines are
+// not tested either, because they have the same ranks as the ratio from which they are derived.
 //
-// # Tests
+// # Significance tests
 //
-// Pairs: Wilcoxon's signed-rank test of the differences. Samples: the test of Mann
-// and Whitney. Both are exact for small samples, ties included. P is adjusted for
-// the number of rows that were tested (Holm), so that where nothing differs, one
-// comparison in 20 finds a difference anywhere at the level of 5 %. A row whose
-// adjusted P is above the level says nothing: its verdict is "~". How little P can
-// be depends on the number of replications; where it can never come below the level
-// a warning says how many would do.
+// Paired results use the Wilcoxon signed-rank test on the differences, and independent samples use
+// the Mann-Whitney test. Both are exact for small samples, even with ties. P-values are adjusted
+// for the number of tested rows (Holm's method), so at the 5 % level only one in 20 comparisons of
+// equivalent results reports any difference. A row whose adjusted p-value exceeds the significance
+// level is inconclusive, and its verdict is "~". The smallest attainable p-value depends on the
+// number of replications. If it cannot reach the significance level, a warning gives the number of
+// replications needed.
 //
-// # Worse
+// # Regressions
 //
-// The catalogue says which way a metric gets better (scenario.Metric.Better); one
-// without a direction differs, and is never better or worse. How much worse is
-// relative to A; of a ratio of which more is better it is relative to what is
-// missing: from 99.9 % to 99.8 % available twice as much is unavailable.
+// The metric catalogue defines in which direction a metric improves (scenarios.Metric.Direction). A
+// metric without a direction can differ, but is never better or worse. The size of a regression is
+// relative to A. For a ratio where higher is better, it is relative to the shortfall from 100 %: a
+// drop in availability from 99.9 % to 99.8 % doubles the unavailability.
 package compare

@@ -10,41 +10,42 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A row is one value a replication while it is being compared.
-type row struct {
+// A workingRow is a Row together with the per-replication values and test state needed to compute
+// it.
+type workingRow struct {
 	Row
-	base        string
+	baseName    string
 	direction   scenario.Direction
-	a, b        []float64 // a replication each, NaN where there was nothing
-	differences []float64 // b − a in every pair that both observed; nil without pairs
+	a, b        []float64 // one value per replication; NaN if not observed
+	differences []float64 // b − a for each pair observed on both sides; nil if unpaired
 	tested      bool
-	leaning     float64 // above 0 where the test says that B lies above A
-	least       float64 // P that so many replications can show at best
+	rankShift   float64 // positive if the rank test places B above A
+	minPValue   float64 // smallest p-value attainable with this sample size
 }
 
-// row makes the row of a metric's column that both sides observed.
-func (p *pair) row(m metric, column string) *row {
+// newRow builds the row for one column of a metric that both results observed.
+func (p *resultPair) newRow(m selectedMetric, column string) *workingRow {
 	inA, _ := p.a.Metric(m.name)
 	inB, _ := p.b.Metric(m.name)
-	r := &row{
-		base: m.known.Name, direction: m.known.Better,
-		a: valuesOf(p.a, inA, column), b: valuesOf(p.b, inB, column),
+	r := &workingRow{
+		baseName: m.definition.Name, direction: m.definition.Direction,
+		a: valuesPerRun(p.a, inA, column), b: valuesPerRun(p.b, inB, column),
 		Row: Row{
-			Metric: m.name, Column: column, Group: group(m.known), Unit: m.known.Unit, Kind: m.known.Kind.String(),
-			Better: m.known.Better.String(), P: number(math.NaN()), AdjustedP: number(math.NaN()),
+			Metric: m.name, Column: column, Group: groupHeading(m.definition), Unit: m.definition.Unit, Kind: m.definition.Kind.String(),
+			BetterDirection: m.definition.Direction.String(), PValue: toFigure(math.NaN()), AdjustedPValue: toFigure(math.NaN()),
 		},
 	}
 	if p.paired {
-		r.differences = differences(r.a, r.b)
+		r.differences = pairedDifferences(r.a, r.b)
 	}
-	r.centres(inA, inB)
-	r.apart()
-	r.pairDifference()
+	r.computeEstimates(inA, inB)
+	r.computeDifference()
+	r.computePairedDifference()
 	return r
 }
 
-// group is under which heading a metric is shown.
-func group(m scenario.Metric) string {
+// groupHeading returns the heading under which a metric is shown.
+func groupHeading(m scenario.Metric) string {
 	switch {
 	case strings.HasPrefix(m.Name, "records."):
 		return "records"
@@ -56,11 +57,13 @@ func group(m scenario.Metric) string {
 	return "levels and counts"
 }
 
-// nines reports whether a metric is nines of a ratio, which rank as the ratio.
-func nines(base string) (ratio string, are bool) { return strings.CutSuffix(base, ".nines") }
+// cutNinesSuffix reports whether base names a nines metric, and returns the name of the ratio from
+// which it is derived. Both metrics have the same ranks.
+func cutNinesSuffix(base string) (ratio string, ok bool) { return strings.CutSuffix(base, ".nines") }
 
-// differences are b − a of every pair that both observed; of two infinite ones 0.
-func differences(a, b []float64) []float64 {
+// pairedDifferences returns b − a for each pair in which both values were observed. Two equal
+// infinite values have a difference of 0.
+func pairedDifferences(a, b []float64) []float64 {
 	out := []float64{}
 	for i := range a {
 		switch {
@@ -74,109 +77,113 @@ func differences(a, b []float64) []float64 {
 	return out
 }
 
-// centres fills in what either side shows.
-func (r *row) centres(inA, inB *result.Metric) {
-	a, b := result.Observed(r.a), result.Observed(r.b)
-	_, areNines := nines(r.base)
-	if areNines || inA.Kind == result.Ratio {
-		r.Centre = "pooled"
-		r.A, r.B = ofMetric(inA, len(a)), ofMetric(inB, len(b))
+// computeEstimates chooses the row's estimator (pooled value, median or mean) and computes the
+// estimates for A and B.
+func (r *workingRow) computeEstimates(inA, inB *result.Metric) {
+	a, b := result.DropNaN(r.a), result.DropNaN(r.b)
+	_, isNines := cutNinesSuffix(r.baseName)
+	if isNines || inA.Kind == result.Ratio {
+		r.Estimator = "pooled"
+		r.A, r.B = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
 		return
 	}
-	r.Centre = "median"
-	r.A, r.B = median(a), median(b)
-	if r.A.Value != r.B.Value || constant(a) && constant(b) || r.equal() && r.A.Value != 0 {
-		r.A.quiet(inA, a)
-		r.B.quiet(inB, b)
+	r.Estimator = "median"
+	r.A, r.B = medianEstimate(a), medianEstimate(b)
+	if r.A.Value != r.B.Value || isConstant(a) && isConstant(b) || r.hasEqualSides() && r.A.Value != 0 {
+		r.A.widenForUnseenEvents(inA, a)
+		r.B.widenForUnseenEvents(inB, b)
 		return
 	}
-	r.Centre = "mean"
+	r.Estimator = "mean"
 	if r.Column == "value" {
-		r.A, r.B = ofMetric(inA, len(a)), ofMetric(inB, len(b))
+		r.A, r.B = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
 		return
 	}
-	r.A, r.B = mean(a), mean(b)
+	r.A, r.B = meanEstimate(a), meanEstimate(b)
 }
 
-// quiet gives the median of nothing but zeros the room that the result leaves for
-// what so few replications have not seen: a loss.
-func (v *Value) quiet(m *result.Metric, values []float64) {
-	if m.Kind == result.Count && constant(append([]float64{0}, values...)) && m.CI95.High > 0 {
-		v.Low, v.High = number(0), number(m.CI95.High)
+// widenForUnseenEvents widens the interval of a count that was zero in every replication to the
+// result's own upper bound. A rare event, such as a loss, may simply not have occurred in so few
+// replications.
+func (v *Estimate) widenForUnseenEvents(m *result.Metric, values []float64) {
+	if m.Kind == result.Count && isConstant(append([]float64{0}, values...)) && m.CI95.High > 0 {
+		v.Low, v.High = toFigure(0), toFigure(m.CI95.High)
 	}
 }
 
-// ofMetric is what the result itself says of the whole.
-func ofMetric(m *result.Metric, observed int) Value {
-	return Value{
-		Value: number(m.Mean), Low: number(m.CI95.Low), High: number(m.CI95.High), Bound: m.Bound, Observed: observed,
+// overallEstimate returns the mean and confidence interval that the result itself reports for a
+// metric over all replications.
+func overallEstimate(m *result.Metric, observed int) Estimate {
+	return Estimate{
+		Value: toFigure(m.Mean), Low: toFigure(m.CI95.Low), High: toFigure(m.CI95.High), IsBound: m.Bound, ObservedRuns: observed,
 	}
 }
 
-func median(values []float64) Value {
-	low, high := bounded(stats.QuantileInterval(values, 0.5, confidence))
-	return Value{Value: number(stats.Median(values)), Low: number(low), High: number(high), Observed: len(values)}
+func medianEstimate(values []float64) Estimate {
+	low, high := finiteBounds(stats.QuantileInterval(values, 0.5, confidenceLevel))
+	return Estimate{Value: toFigure(stats.Median(values)), Low: toFigure(low), High: toFigure(high), ObservedRuns: len(values)}
 }
 
-func mean(values []float64) Value {
+func meanEstimate(values []float64) Estimate {
 	sum := 0.0
 	for _, v := range values {
 		sum += v
 	}
-	low, high := bounded(stats.MeanInterval(values, confidence))
-	return Value{Value: number(sum / float64(len(values))), Low: number(low), High: number(high), Observed: len(values)}
+	low, high := finiteBounds(stats.MeanInterval(values, confidenceLevel))
+	return Estimate{Value: toFigure(sum / float64(len(values))), Low: toFigure(low), High: toFigure(high), ObservedRuns: len(values)}
 }
 
-func constant(values []float64) bool {
+func isConstant(values []float64) bool {
 	return !slices.ContainsFunc(values, func(v float64) bool { return v != values[0] })
 }
 
-// apart fills in by how much the centres differ.
-func (r *row) apart() {
+// computeDifference sets the absolute and relative difference between the estimates of A and B.
+func (r *workingRow) computeDifference() {
 	a, b := float64(r.A.Value), float64(r.B.Value)
-	r.Difference, r.Relative = number(b-a), number(math.NaN())
-	if r.A.Bound || r.B.Bound {
-		r.Difference = number(math.NaN()) // bounds say nothing of each other
+	r.Difference, r.RelativeChange = toFigure(b-a), toFigure(math.NaN())
+	if r.A.IsBound || r.B.IsBound {
+		r.Difference = toFigure(math.NaN()) // a difference involving a bound is meaningless
 	}
 	if a > 0 && b > 0 && r.Unit != "ratio" && r.Unit != "nines" {
-		r.Relative = number(b/a - 1)
+		r.RelativeChange = toFigure(b/a - 1)
 	}
 }
 
-// pairDifference fills in the typical difference in a pair: the median of them, or
-// their mean where that is what the row is about.
-func (r *row) pairDifference() {
-	if _, areNines := nines(r.base); areNines || len(r.differences) == 0 {
+// computePairedDifference sets the typical difference between corresponding replications: their
+// median if the row's estimator is the median, and their mean otherwise.
+func (r *workingRow) computePairedDifference() {
+	if _, isNines := cutNinesSuffix(r.baseName); isNines || len(r.differences) == 0 {
 		return
 	}
-	var v Value
-	if r.Centre == "median" {
-		v = median(r.differences)
+	var v Estimate
+	if r.Estimator == "median" {
+		v = medianEstimate(r.differences)
 	} else {
-		v = mean(r.differences)
+		v = meanEstimate(r.differences)
 	}
-	r.PairDifference = &v
+	r.PairedDifference = &v
 }
 
-// number is v for a file, in which what is not finite is nothing.
-func number(v float64) result.Figure { return result.Figure(v) }
+// toFigure converts v to a result.Figure, which is written to JSON as null if it is not finite.
+func toFigure(v float64) result.Figure { return result.Figure(v) }
 
-// equal reports whether no replication tells the sides apart: every pair is equal,
-// or without pairs every value of both sides is one number.
-func (r *row) equal() bool {
+// hasEqualSides reports whether A and B are indistinguishable: every pair is equal or, for unpaired
+// results, all values of both samples are the same number.
+func (r *workingRow) hasEqualSides() bool {
 	if r.differences != nil {
-		return alike(r.a, r.b)
+		return equalValues(r.a, r.b)
 	}
 	all := slices.Concat(r.a, r.b)
-	return len(result.Observed(all)) == len(all) && constant(all)
+	return len(result.DropNaN(all)) == len(all) && isConstant(all)
 }
 
-// alike reports whether values are the same, one by one.
-func alike(a, b []float64) bool {
+// equalValues reports whether a and b are equal element by element, treating two NaNs as equal.
+func equalValues(a, b []float64) bool {
 	return slices.EqualFunc(a, b, func(v, w float64) bool { return v == w || math.IsNaN(v) && math.IsNaN(w) })
 }
 
-// same reports whether two rows are the same number in every replication.
-func (r *row) same(other *row) bool {
-	return r.Unit == other.Unit && alike(r.a, other.a) && alike(r.b, other.b)
+// isDuplicateOf reports whether two rows have the same unit and the same values in every
+// replication.
+func (r *workingRow) isDuplicateOf(other *workingRow) bool {
+	return r.Unit == other.Unit && equalValues(r.a, other.a) && equalValues(r.b, other.b)
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// design says how the sides were compared.
-func (c *Comparison) design(p *pair) {
+// describeMethodology records, in sentences, whether the results were paired and which test was
+// used.
+func (c *Comparison) describeMethodology(p *resultPair) {
 	a, b := p.a, p.b
 	test := "Mann and Whitney's test"
 	switch {
@@ -21,161 +22,165 @@ func (c *Comparison) design(p *pair) {
 		if a.Plane != b.Plane || a.Version != b.Version {
 			draws = "has the same seed"
 		}
-		c.Design = append(c.Design, fmt.Sprintf("Paired: run r of A and of B %s (seed %d), and each is compared with its counterpart.", draws, a.Seed))
+		c.Methodology = append(c.Methodology, fmt.Sprintf("Paired: run r of A and of B %s (seed %d), and each is compared with its counterpart.", draws, a.Seed))
 	case a.Origin != result.Simulated || b.Origin != result.Simulated:
-		c.Design = append(c.Design, "Not paired: what was measured shares no random numbers with anything.")
+		c.Methodology = append(c.Methodology, "Not paired: what was measured shares no random numbers with anything.")
 	case a.Seed != b.Seed:
-		c.Design = append(c.Design, fmt.Sprintf("Not paired: the seeds are %d and %d. With one seed and equally many runs each would be compared with its counterpart.", a.Seed, b.Seed))
+		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: the seeds are %d and %d. With one seed and equally many runs each would be compared with its counterpart.", a.Seed, b.Seed))
 	default:
-		c.Design = append(c.Design, fmt.Sprintf("Not paired: there are %d and %d runs. With equally many each would be compared with its counterpart.", a.Replications, b.Replications))
+		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: there are %d and %d runs. With equally many each would be compared with its counterpart.", a.Replications, b.Replications))
 	}
-	if c.SameRun {
-		c.Design = append(c.Design, "A and B are one run.")
+	if c.IsSameRun {
+		c.Methodology = append(c.Methodology, "A and B are one run.")
 	}
-	if c.Tested == 0 {
-		c.Design = append(c.Design, "No row can tell them apart, so nothing was tested.")
+	if c.TestedRows == 0 {
+		c.Methodology = append(c.Methodology, "No row can tell them apart, so nothing was tested.")
 		return
 	}
-	c.Design = append(c.Design, fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ means that nothing can be said at %s.",
-		test, result.Counted(c.Tested, "tested row"), result.Percent(c.Alpha)))
+	c.Methodology = append(c.Methodology, fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ means that nothing can be said at %s.",
+		test, result.Plural(c.TestedRows, "tested row"), result.FormatPercent(c.Alpha)))
 }
 
-// warn says what a reader must know before believing the rows.
-func (c *Comparison) warn(p *pair, rows []*row) {
-	say := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
+// addWarnings adds the caveats needed to interpret the rows, such as different models, versions,
+// durations or loads, followed by the warnings of each result.
+func (c *Comparison) addWarnings(p *resultPair, rows []*workingRow) {
+	warnf := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
 	a, b := p.a, p.b
 	if a.Origin != b.Origin {
-		say("A was %s and B was %s: how well the one predicts the other is what `kafkasim verify` says", a.Origin, b.Origin)
+		warnf("A was %s and B was %s: how well the one predicts the other is what `kafkasim verify` says", a.Origin, b.Origin)
 	}
 	if a.Plane != b.Plane && a.Origin == b.Origin {
-		say("A was simulated by the %s plane and B by the %s plane: some of the difference is theirs", a.Plane, b.Plane)
+		warnf("A was simulated by the %s plane and B by the %s plane: some of the difference is theirs", a.Plane, b.Plane)
 	}
 	if a.Version != b.Version {
-		say("A was made by kafkasim %s and B by %s: some of the difference may be the program's", orNone(a.Version), orNone(b.Version))
+		warnf("A was made by kafkasim %s and B by %s: some of the difference may be the program's", describeVersion(a.Version), describeVersion(b.Version))
 	}
-	if long, other := a.About.Duration, b.About.Duration; long > 0 && other > 0 && long != other {
-		say("A covers %s and B %s of load: counts and summed times grow with it",
-			result.Quantity(long.Seconds(), "s"), result.Quantity(other.Seconds(), "s"))
+	if durationA, durationB := a.About.Duration, b.About.Duration; durationA > 0 && durationB > 0 && durationA != durationB {
+		warnf("A covers %s and B %s of load: counts and summed times grow with it",
+			result.FormatQuantity(durationA.Seconds(), "s"), result.FormatQuantity(durationB.Seconds(), "s"))
 	}
-	x, y := offered(a), offered(b)
-	alone := (x == 0) != (y == 0)
+	x, y := meanRecordsGenerated(a), meanRecordsGenerated(b)
+	onlyOneProduces := (x == 0) != (y == 0)
 	switch {
-	case x == 0 && alone:
-		say("A writes nothing to Kafka, so that only B has figures of it")
-	case alone:
-		say("B writes nothing to Kafka, so that only A has figures of it")
+	case x == 0 && onlyOneProduces:
+		warnf("A writes nothing to Kafka, so that only B has figures of it")
+	case onlyOneProduces:
+		warnf("B writes nothing to Kafka, so that only A has figures of it")
 	case math.Abs(x-y) > 0.01*max(x, y):
-		say("A was offered %s records a run and B %s: counts of records, and what follows from load, differ for that reason",
-			result.Number(x), result.Number(y))
+		warnf("A was offered %s records a run and B %s: counts of records, and what follows from load, differ for that reason",
+			result.FormatNumber(x), result.FormatNumber(y))
 	}
 	for _, side := range []struct {
 		name string
 		set  *result.Set
 	}{{"A", a}, {"B", b}} {
 		if side.set.Partial {
-			say("%s is partial: it was cut, and is of %s", side.name, result.Counted(side.set.Replications, "run"))
+			warnf("%s is partial: it was cut, and is of %s", side.name, result.Plural(side.set.Replications, "run"))
 		}
 	}
-	c.tooFew(p, rows, say)
-	for _, absent := range c.Absent {
-		if _, labels := result.SplitName(absent.Metric); !alone && labels == "" && strings.HasPrefix(absent.Reason, "observed in ") {
-			say("%s was %s", absent.Metric, absent.Reason)
+	c.warnIfTooFewRuns(p, rows, warnf)
+	for _, absent := range c.Skipped {
+		if _, labels := result.SplitName(absent.Metric); !onlyOneProduces && labels == "" && strings.HasPrefix(absent.Reason, "observed in ") {
+			warnf("%s was %s", absent.Metric, absent.Reason)
 		}
 	}
-	seldom(p, rows, say)
-	both := func(w string) bool {
-		_, _, disturbed := result.Disturbed(w) // that is each side's own, whatever the words
+	warnOfMissingObservations(p, rows, warnf)
+	isShared := func(w string) bool {
+		_, _, disturbed := result.ParseDisturbedWarning(w) // a disturbance belongs to one result, even if the texts match
 		return !disturbed && slices.Contains(a.Warnings, w) && slices.Contains(b.Warnings, w)
 	}
-	own(say, "A and B", slices.DeleteFunc(a.FurtherWarnings(), func(w string) bool { return !both(w) }), a.Replications)
-	own(say, "A", slices.DeleteFunc(a.FurtherWarnings(), both), a.Replications)
-	own(say, "B", slices.DeleteFunc(b.FurtherWarnings(), both), b.Replications)
-	c.Doubts = slices.Clone(a.About.Doubts)
-	for _, doubt := range b.About.Doubts {
-		if !slices.Contains(c.Doubts, doubt) {
-			c.Doubts = append(c.Doubts, doubt)
+	forwardWarnings(warnf, "A and B", slices.DeleteFunc(a.OtherWarnings(), func(w string) bool { return !isShared(w) }), a.Replications)
+	forwardWarnings(warnf, "A", slices.DeleteFunc(a.OtherWarnings(), isShared), a.Replications)
+	forwardWarnings(warnf, "B", slices.DeleteFunc(b.OtherWarnings(), isShared), b.Replications)
+	c.ScenarioWarnings = slices.Clone(a.About.Doubts)
+	for _, warning := range b.About.Doubts {
+		if !slices.Contains(c.ScenarioWarnings, warning) {
+			c.ScenarioWarnings = append(c.ScenarioWarnings, warning)
 		}
 	}
 }
 
-func orNone(version string) string {
+func describeVersion(version string) string {
 	if version == "" {
 		return "of no version"
 	}
 	return version
 }
 
-// offered is how many records a replication was offered on average, 0 if unknown.
-func offered(s *result.Set) float64 {
+// meanRecordsGenerated returns the mean number of records generated per replication, or 0 if it is
+// unknown.
+func meanRecordsGenerated(s *result.Set) float64 {
 	if m, found := s.Metric("records.generated"); found && !math.IsNaN(m.Mean) {
 		return m.Mean
 	}
 	return 0
 }
 
-// tooFew warns where no row can ever be significant, and says what would do.
-func (c *Comparison) tooFew(p *pair, rows []*row, say func(string, ...any)) {
-	if c.Tested == 0 {
+// warnIfTooFewRuns warns if there are too few replications for any row to be significant. The
+// warning gives the number needed.
+func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*workingRow, warnf func(string, ...any)) {
+	if c.TestedRows == 0 {
 		return
 	}
-	least := 1.0
+	minP := 1.0
 	for _, r := range rows {
 		if r.tested {
-			least = min(least, r.least)
+			minP = min(minP, r.minPValue)
 		}
 	}
-	if least*float64(c.Tested) <= c.Alpha {
+	if minP*float64(c.TestedRows) <= c.Alpha {
 		return
 	}
-	enough := 1
-	for p.leastOf(enough)*float64(c.Tested) > c.Alpha {
-		enough++
+	runsNeeded := 1
+	for p.minPValueFor(runsNeeded)*float64(c.TestedRows) > c.Alpha {
+		runsNeeded++
 	}
-	say("%s can never show a difference at %s after the adjustment for %s: every row is ~; %d or more a side can (--runs %d)",
-		result.Counted(min(p.a.Replications, p.b.Replications), "run"), result.Percent(c.Alpha), result.Counted(c.Tested, "row"), enough, enough)
+	warnf("%s can never show a difference at %s after the adjustment for %s: every row is ~; %d or more a side can (--runs %d)",
+		result.Plural(min(p.a.Replications, p.b.Replications), "run"), result.FormatPercent(c.Alpha), result.Plural(c.TestedRows, "row"), runsNeeded, runsNeeded)
 }
 
-// leastOf is the least P of so many replications a side.
-func (p *pair) leastOf(n int) float64 {
+// minPValueFor returns the smallest p-value attainable with n replications of each result.
+func (p *resultPair) minPValueFor(n int) float64 {
 	if p.paired {
-		return stats.LeastSignedRank(n)
+		return stats.MinSignedRankP(n)
 	}
-	return stats.LeastMannWhitney(n, n)
+	return stats.MinMannWhitneyP(n, n)
 }
 
-// seldom warns of metrics that one side observed in fewer replications: what is not
-// observed is in no row, and may be the worse for it.
-func seldom(p *pair, rows []*row, say func(string, ...any)) {
+// warnOfMissingObservations warns about metrics that one result observed in a smaller share of its
+// replications than the other. Replications without a value are left out of the rows, and they may
+// be the worst ones.
+func warnOfMissingObservations(p *resultPair, rows []*workingRow, warnf func(string, ...any)) {
 	seen := map[string]bool{}
 	for _, r := range rows {
-		a, b := len(result.Observed(r.a)), len(result.Observed(r.b))
+		a, b := len(result.DropNaN(r.a)), len(result.DropNaN(r.b))
 		if _, labels := result.SplitName(r.Metric); seen[r.Metric] || labels != "" || a*p.b.Replications == b*p.a.Replications {
 			continue
 		}
 		seen[r.Metric] = true
-		say("%s had a value in %d of %d runs of A and in %d of %d of B; the others are in no row",
+		warnf("%s had a value in %d of %d runs of A and in %d of %d of B; the others are in no row",
 			r.Metric, a, p.a.Replications, b, p.b.Replications)
 	}
 }
 
-// own passes on a side's own warnings, the first few, and how many of its repetitions were
-// disturbed.
-func own(say func(string, ...any), side string, warnings []string, repetitions int) {
-	const most = 5
-	disturbed, told := 0, 0
+// forwardWarnings reports the first five warnings of one result, the number of further warnings,
+// and how many of its repetitions were disturbed.
+func forwardWarnings(warnf func(string, ...any), side string, warnings []string, repetitions int) {
+	const maxShown = 5
+	disturbed, otherCount := 0, 0
 	for _, w := range warnings {
-		if _, _, is := result.Disturbed(w); is {
+		if _, _, ok := result.ParseDisturbedWarning(w); ok {
 			disturbed++
 			continue
 		}
-		if told++; told <= most {
-			say("%s: %s", side, strings.TrimSpace(w))
+		if otherCount++; otherCount <= maxShown {
+			warnf("%s: %s", side, strings.TrimSpace(w))
 		}
 	}
-	if told > most {
-		say("%s: and %s more, in its result", side, result.Counted(told-most, "warning"))
+	if otherCount > maxShown {
+		warnf("%s: and %s more, in its result", side, result.Plural(otherCount-maxShown, "warning"))
 	}
 	if disturbed > 0 {
-		say("%s: %s of %d were disturbed by something else, and count all the same", side, result.Number(float64(disturbed)), repetitions)
+		warnf("%s: %s of %d were disturbed by something else, and count all the same", side, result.FormatNumber(float64(disturbed)), repetitions)
 	}
 }

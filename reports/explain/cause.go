@@ -9,135 +9,138 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Cause tells of the first record that metric counts, or of the longest stall, in the form that a
-// result keeps; nil when there is none.
-func Cause(s *eventlog.Story, metric string) *result.Cause {
-	told, found := Tell(s, metric)
+// Cause explains the first record that metric counts, or the longest stall, in the form that a
+// result stores. It returns nil if there is nothing to explain.
+func Cause(s *eventlog.Log, metric string) *result.Cause {
+	explanation, found := Explain(s, metric)
 	if !found {
 		return nil
 	}
-	return told.Cause()
+	return explanation.Cause()
 }
 
 // Cause converts an explanation to the form that a result stores.
-func (t *Telling) Cause() *result.Cause {
-	c := &result.Cause{Metric: t.Metric, Run: t.Replication + 1, Title: t.Title, Why: t.Why, Cures: AsCures(t.Cures)}
-	if t.story != nil {
-		c.Machines, c.Topics = machines(t.story), topicsOf(t.story, t.Metric)
+func (t *Explanation) Cause() *result.Cause {
+	c := &result.Cause{Metric: t.Metric, Run: t.Replication + 1, Title: t.Title, Why: t.RootCause, Cures: ToResultFixes(t.Fixes)}
+	if t.eventLog != nil {
+		c.Machines, c.Topics = summarizeMachines(t.eventLog), lostRecordTopics(t.eventLog, t.Metric)
 	}
-	if t.OfIncident {
+	if t.IsSampledIncident {
 		c.Where = "in the incident that it drew, simulated by itself"
 	}
-	if first := slices.IndexFunc(t.Steps, func(s Step) bool { return s.own }); first >= 0 {
+	if first := slices.IndexFunc(t.Steps, func(s Step) bool { return s.isPrimary }); first >= 0 {
 		c.At = t.Steps[first].At
 	}
 	for i := range t.Steps {
-		c.Steps = append(c.Steps, result.Moment{At: t.Steps[i].At, Words: t.Steps[i].Words})
+		c.Steps = append(c.Steps, result.TimelineEvent{At: t.Steps[i].At, Words: t.Steps[i].Description})
 	}
 	for _, r := range t.Rules {
-		c.Rules = append(c.Rules, result.Rule(r))
+		c.Rules = append(c.Rules, result.KafkaRule(r))
 	}
 	return c
 }
 
-// AsCures are ways out as a result keeps them.
-func AsCures(all []Cure) []result.Cure {
-	var out []result.Cure
-	for _, cure := range all {
-		kept := result.Cure{Setting: cure.Setting, Price: cure.Price}
-		for _, o := range cure.Set {
-			kept.Set = append(kept.Set, o.String())
+// ToResultFixes converts fixes to the form that a result stores.
+func ToResultFixes(fixes []Fix) []result.Fix {
+	var out []result.Fix
+	for _, fix := range fixes {
+		converted := result.Fix{Setting: fix.Description, Cost: fix.TradeOff}
+		for _, o := range fix.Overrides {
+			converted.Overrides = append(converted.Overrides, o.String())
 		}
-		out = append(out, kept)
+		out = append(out, converted)
 	}
 	return out
 }
 
-// mostMachines is how many a picture has room for; of a larger cluster it shows those to which
-// something happened.
-const mostMachines = 60
+// maxDiagramMachines is the number of machines that fit in a diagram. For a larger cluster, only
+// the affected machines are shown.
+const maxDiagramMachines = 60
 
-// machines are the brokers and dedicated controllers of a run, with what happened to each.
-func machines(s *eventlog.Story) []result.Machine {
+// summarizeMachines lists the brokers and dedicated controllers of a run, with the faults that
+// affected each.
+func summarizeMachines(s *eventlog.Log) []result.Machine {
 	cluster := &s.Spec.Clusters[0]
 	var all []result.Machine
-	large := int(s.BrokerCount+s.ControllerCount) > mostMachines
+	large := int(s.BrokerCount+s.ControllerCount) > maxDiagramMachines
 	for node := range s.BrokerCount + s.ControllerCount {
-		m := result.Machine{Name: s.NodeName(node), What: happenedTo(s, node)}
+		m := result.Machine{Name: s.NodeName(node), Outcome: describeNodeEvents(s, node)}
 		if int(node) < len(cluster.Brokers) {
 			m.Rack = cluster.Brokers[node].Rack
 		} else if i := int(node) - len(cluster.Brokers); i < len(cluster.ControllerRacks) {
 			m.Rack = cluster.ControllerRacks[i]
 		}
-		if (m.What != "" || !large) && len(all) < mostMachines {
+		if (m.Outcome != "" || !large) && len(all) < maxDiagramMachines {
 			all = append(all, m)
 		}
 	}
 	return all
 }
 
-// happenedTo says what first happened to a node, and whether that was all.
-func happenedTo(s *eventlog.Story, node int32) string {
+// describeNodeEvents describes the first failures of a node and counts any further ones.
+func describeNodeEvents(s *eventlog.Log, node int32) string {
 	var all []string
-	for i := range s.Lives {
-		l := &s.Lives[i]
+	for i := range s.ProcessEvents {
+		l := &s.ProcessEvents[i]
 		if l.Node != node {
 			continue
 		}
-		what := ""
-		switch l.What {
-		case eventlog.Died:
-			what = "killed"
+		event := ""
+		switch l.Kind {
+		case eventlog.Killed:
+			event = "killed"
 			if slices.Contains(s.FullDisks, eventlog.FullDisk{At: l.At, Broker: node}) {
-				what = "disk full"
+				event = "disk full"
 			}
-		case eventlog.MachineDied:
-			what = "lost with its machine"
+		case eventlog.MachineLost:
+			event = "lost with its machine"
 		case eventlog.Stopping:
-			what = "stopped"
-		case eventlog.Froze:
-			what = "paused"
-		case eventlog.Exited, eventlog.Started, eventlog.Serves, eventlog.Resumed:
+			event = "stopped"
+		case eventlog.Paused:
+			event = "paused"
+		case eventlog.Exited, eventlog.Started, eventlog.Serving, eventlog.Resumed:
 			continue
 		}
-		all = append(all, what+" at "+span(l.At))
+		all = append(all, event+" at "+formatDuration(l.At))
 	}
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		if !f.Begin {
+		if !f.IsStart {
 			continue
 		}
 		switch s.Spec.Faults[f.Index].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
 		case scenario.NetworkPartition:
-			if cutOff(s, f, node) {
-				all = append(all, "cut off at "+span(f.At))
+			if isCutOff(s, f, node) {
+				all = append(all, "cut off at "+formatDuration(f.At))
 			}
 		case scenario.SlowDisk:
 			if f.Node == node {
-				all = append(all, "slow disk from "+span(f.At))
+				all = append(all, "slow disk from "+formatDuration(f.At))
 			}
 		}
 	}
-	const few = 2
-	if len(all) > few {
-		return strings.Join(all[:few], ", ") + " and " + many(len(all)-few, "more time")
+	const maxListed = 2
+	if len(all) > maxListed {
+		return strings.Join(all[:maxListed], ", ") + " and " + pluralize(len(all)-maxListed, "more time")
 	}
 	return strings.Join(all, ", ")
 }
 
-// cutOff says whether a cut of the network parts a node from at least half of the others.
-func cutOff(s *eventlog.Story, f *eventlog.Fault, node int32) bool {
-	nodes, parted := s.BrokerCount+s.ControllerCount, int32(0)
+// isCutOff reports whether a network partition separates a node from at least half of the other
+// nodes.
+func isCutOff(s *eventlog.Log, f *eventlog.Fault, node int32) bool {
+	nodes, unreachable := s.BrokerCount+s.ControllerCount, int32(0)
 	for other := range nodes {
-		if other != node && f.Parts(node, other) {
-			parted++
+		if other != node && f.AffectsLink(node, other) {
+			unreachable++
 		}
 	}
-	return parted > 0 && 2*parted >= nodes-1
+	return unreachable > 0 && 2*unreachable >= nodes-1
 }
 
-// why says of a class, in a few words, how it comes about.
-func why(class string) string {
+// describeClass returns a short description of the root cause for a class of explanation, or "" if
+// the class has none.
+func describeClass(class string) string {
 	switch class {
 	case "crash tail":
 		return "the leader acknowledged records, and died before a follower had fetched them"
@@ -163,7 +166,7 @@ func why(class string) string {
 		return "the broker refused the batch for good"
 	case "no process", "unsent", "unanswered", "waiting for room":
 		return "the producer died with the records in its memory"
-	case classTimedOut:
+	case classTransactionTimeout:
 		return "the transaction was still open after transaction.timeout.ms, so the coordinator aborted it"
 	case "left open":
 		return "the producer died within a transaction, which was then aborted"
@@ -180,11 +183,12 @@ func why(class string) string {
 	case "never arrived":
 		return "with acks=0 nobody hears that a leader is gone"
 	}
-	return whyTwice(class)
+	return describeDuplicateClass(class)
 }
 
-// whyTwice says why records were written or processed twice.
-func whyTwice(class string) string {
+// describeDuplicateClass returns the root cause for a class of records that were written or
+// processed twice. It passes other classes to describeStallClass.
+func describeDuplicateClass(class string) string {
 	switch class {
 	case "sent again", "written twice":
 		return "a producer had no answer, and sent again what had already been written"
@@ -195,11 +199,11 @@ func whyTwice(class string) string {
 	case "redelivered":
 		return "a rebalance gave a partition to a consumer which resumed at the last committed offset"
 	}
-	return whyWaited(class)
+	return describeStallClass(class)
 }
 
-// whyWaited says why a partition took no writes.
-func whyWaited(class string) string {
+// describeStallClass returns the root cause for a class of produce stall, or "".
+func describeStallClass(class string) string {
 	switch class {
 	case "dead leader":
 		return "the leader died, and the controller notices that only when broker.session.timeout.ms is over"
@@ -225,11 +229,11 @@ func whyWaited(class string) string {
 		return "no controller was active: too few were left for a majority, and nobody else elects leaders"
 	case "election":
 		return "the partition got a new leader, and followers and clients had to find it"
-	case classCopying:
+	case classReReplication:
 		return "live records waited behind re-replication traffic"
 	case classLoad:
-		return unknownCause("no fault, election or quota affected the partition, but batches queued in the producer")
-	case classOvertaken:
+		return formatUnknownCause("no fault, election or quota affected the partition, but batches queued in the producer")
+	case classOutOfOrder:
 		return "a new leader took a later batch first, and refused all earlier ones (KAFKA-14359)"
 	}
 	return ""

@@ -12,179 +12,188 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Replay simulates one run again and returns its events. In the flow model these are the events of the
+// A ReplayFunc simulates one run again and returns its events. In the flow model these are the events of the
 // run's first broker incident, or nil if it has none.
-type Replay func() (*eventlog.Story, error)
+type ReplayFunc func() (*eventlog.Log, error)
 
-// Diagnose finds the root cause of a metric in one run of a result, counted from 0. It is the only source of
-// the summary's Why line and of --explain, so the two cannot disagree. It calls replay only if the result does
-// not show the cause. With a nil replay, a cause that only the events show is reported as not determined.
+// Diagnose finds the root cause of a metric in one run (0-based) of a result. It is the only source
+// of the summary's Why line and of --explain, so the two cannot disagree. It calls replay only if
+// the result does not show the cause. If replay is nil, a cause that only the events show is
+// reported as not determined.
 //
-// The explanation is nil if the events contain nothing worth explaining, such as a lag of barely a second.
-func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, replay Replay) (*Telling, error) {
-	e := &evidence{set: set, spec: spec, run: run, replay: replay}
-	told := e.diagnose(metric)
-	if e.err != nil || told == nil {
+// The explanation is nil if the events contain nothing worth explaining, such as a lag of barely a
+// second.
+func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, replay ReplayFunc) (*Explanation, error) {
+	e := &runEvidence{set: set, spec: spec, run: run, replay: replay}
+	explanation := e.diagnose(metric)
+	if e.err != nil || explanation == nil {
 		return nil, e.err
 	}
-	told.Metric, told.Replication = metric, run
-	if told.story == nil {
-		told.ByClock = spec.Duration >= time.Hour
+	explanation.Metric, explanation.Replication = metric, run
+	if explanation.eventLog == nil {
+		explanation.UsesClockTime = spec.Duration >= time.Hour
 	}
-	return told, nil
+	return explanation, nil
 }
 
-// mostReplayed is the number of records up to which a batch run is replayed in a few seconds.
-const mostReplayed = 1_000_000
+// maxQuickReplayRecords is the largest number of records for which a batch model run can be
+// replayed in a few seconds.
+const maxQuickReplayRecords = 1_000_000
 
-// IsQuickToReplay reports whether one run of the batch model is small enough to replay without being asked to.
-func IsQuickToReplay(set *result.Set) bool { return worst(set, "records.generated") <= mostReplayed }
+// IsQuickToReplay reports whether one run of the batch model is small enough to be replayed
+// automatically.
+func IsQuickToReplay(set *result.Set) bool {
+	return maxOverRuns(set, "records.generated") <= maxQuickReplayRecords
+}
 
-// evidence is what is known about one run: its scenario, its metrics and time series, and its events on demand.
-type evidence struct {
+// runEvidence holds the data for diagnosing one run: its scenario, its metrics and time series, and
+// its event log, which is produced on demand.
+type runEvidence struct {
 	set    *result.Set
 	spec   *scenario.Spec
 	run    int
-	replay Replay
+	replay ReplayFunc
 
-	replayed bool
-	story    *eventlog.Story
-	err      error // of the replay
+	hasReplayed bool
+	eventLog    *eventlog.Log
+	err         error // error returned by replay
 }
 
-// events replays the run once, and returns nil if it has no events.
-func (e *evidence) events() *eventlog.Story {
-	if !e.replayed && e.replay != nil {
-		e.story, e.err = e.replay()
+// events returns the event log of the run, or nil if it has none. The first call replays the run.
+func (e *runEvidence) events() *eventlog.Log {
+	if !e.hasReplayed && e.replay != nil {
+		e.eventLog, e.err = e.replay()
 	}
-	e.replayed = true
-	return e.story
+	e.hasReplayed = true
+	return e.eventLog
 }
 
-// tell explains a metric from the run's events, or returns nil if they do not contain it.
-func (e *evidence) tell(metric string) *Telling {
+// explainFromEvents explains a metric from the run's events, or returns nil if they do not contain it.
+func (e *runEvidence) explainFromEvents(metric string) *Explanation {
 	s := e.events()
 	if s == nil {
 		return nil
 	}
-	told, found := Tell(s, metric)
+	explanation, found := Explain(s, metric)
 	if !found {
 		return nil
 	}
-	told.OfIncident = e.set.Plane != "batch"
-	return &told
+	explanation.IsSampledIncident = e.set.Plane != "batch"
+	return &explanation
 }
 
-func (e *evidence) diagnose(metric string) *Telling {
-	var told *Telling
+func (e *runEvidence) diagnose(metric string) *Explanation {
+	var explanation *Explanation
 	switch {
-	case metric == AtRisk:
-		return e.atRisk()
+	case metric == MetricLossBound:
+		return e.explainLossBound()
 	case e.set.Plane == "batch":
-		told = e.diagnoseBatch(metric)
+		explanation = e.diagnoseBatch(metric)
 	default:
-		told = e.diagnoseFlow(metric)
+		explanation = e.diagnoseFlow(metric)
 	}
-	if told != nil && told.Class == "retention" { // the first link is whatever made the group lag
-		if lag := e.diagnose(Lag); lag != nil && lag.Class != classUnknown && (lag.Group == told.Group || told.Group == "") {
-			told.Why = lag.Why + "; retention then deleted unread records"
-			told.Cures = append(told.Cures, lag.Cures...)
+	if explanation != nil && explanation.Class == "retention" { // the root cause is whatever made the group lag
+		if lag := e.diagnose(MetricLag); lag != nil && lag.Class != classUnknown && (lag.Group == explanation.Group || explanation.Group == "") {
+			explanation.RootCause = lag.RootCause + "; retention then deleted unread records"
+			explanation.Fixes = append(explanation.Fixes, lag.Fixes...)
 		}
 	}
-	return told
+	return explanation
 }
 
-// diagnoseBatch prefers the events, except in a run so large that they may be incomplete or not replayed at all.
-func (e *evidence) diagnoseBatch(metric string) *Telling {
+// diagnoseBatch explains a metric of the batch model. It prefers the event log, except in a run so
+// large that the log may be incomplete or not replayed at all.
+func (e *runEvidence) diagnoseBatch(metric string) *Explanation {
 	if !IsQuickToReplay(e.set) {
-		if told := e.fromMetrics(metric); told != nil {
-			return told
+		if explanation := e.diagnoseFromMetrics(metric); explanation != nil {
+			return explanation
 		}
 	}
 	if e.replay == nil {
-		return &Telling{
+		return &Explanation{
 			Title: e.title(metric), Class: classUnknown,
-			Why: "not determined, because this run takes long to replay; add --explain to analyze it",
+			RootCause: "not determined, because this run takes long to replay; add --explain to analyze it",
 		}
 	}
-	told := e.tell(metric)
-	if metric == Lag {
-		return e.checkLag(told)
+	explanation := e.explainFromEvents(metric)
+	if metric == MetricLag {
+		return e.checkUpstreamLag(explanation)
 	}
-	if told != nil && told.Why == why(classLoad) {
-		if why := e.saturation(); why != "" {
-			told.Why = why
+	if explanation != nil && explanation.RootCause == describeClass(classLoad) {
+		if why := e.describeSaturation(); why != "" {
+			explanation.RootCause = why
 		}
 	}
-	return told
+	return explanation
 }
 
-// fromMetrics returns the causes of failed writes that a run's metrics prove in either model, or nil.
-func (e *evidence) fromMetrics(metric string) *Telling {
-	if !slices.Contains([]string{Stall, eventlog.LostBuffer.Metric(), eventlog.LostExpired.Metric(), eventlog.LostUnconfirmed.Metric()}, metric) {
+// diagnoseFromMetrics explains failed writes whose cause is evident from the run's metrics in
+// either model. It returns nil otherwise.
+func (e *runEvidence) diagnoseFromMetrics(metric string) *Explanation {
+	if !slices.Contains([]string{MetricStall, eventlog.LostBuffer.Metric(), eventlog.LostExpired.Metric(), eventlog.LostUnconfirmed.Metric()}, metric) {
 		return nil
 	}
-	if told := e.fullDisk(metric); told != nil {
-		return told
+	if explanation := e.explainFullDisk(metric); explanation != nil {
+		return explanation
 	}
-	return e.belowMinISR(metric)
+	return e.explainBelowMinISR(metric)
 }
 
-// checkLag looks upstream if no record waited in the log for even half of the run's lag. The age of a record
-// includes the time that it spent in its producer.
-func (e *evidence) checkLag(told *Telling) *Telling {
-	lag := e.duration(Lag)
-	if told != nil && 2*told.waited >= lag {
-		return told
+// checkUpstreamLag attributes the lag to a produce stall if no record waited in the log for even
+// half of the run's lag. The age of a record includes the time that it spent in its producer.
+func (e *runEvidence) checkUpstreamLag(explanation *Explanation) *Explanation {
+	lag := e.metricDuration(MetricLag)
+	if explanation != nil && 2*explanation.delay >= lag {
+		return explanation
 	}
-	if 2*e.duration(Stall) >= lag {
-		if stall := e.diagnose(Stall); stall != nil {
+	if 2*e.metricDuration(MetricStall) >= lag {
+		if stall := e.diagnose(MetricStall); stall != nil {
 			stall.Title = "Records were already old when they were written. " + stall.Title
 			return stall
 		}
 	}
-	if told == nil && lag >= 2*WorthTelling {
-		return e.unknown(Lag, "no record waited that long for its consumer")
+	if explanation == nil && lag >= 2*MinReportedDelay {
+		return e.unknownExplanation(MetricLag, "no record waited that long for its consumer")
 	}
-	return told
+	return explanation
 }
 
-// atRisk explains a worst-case bound on the loss, which no event shows.
-func (e *evidence) atRisk() *Telling {
-	told := &Telling{
+// explainLossBound explains the worst-case bound on loss, for which there are no events.
+func (e *runEvidence) explainLossBound() *Explanation {
+	explanation := &Explanation{
 		Title: "Acknowledged records could have been lost.", Class: "at risk",
-		Why: "the faults can take away every replica that has a record, or let an out-of-sync replica lead",
+		RootCause: "the faults can take away every replica that has a record, or let an out-of-sync replica lead",
 	}
-	if p := e.worstProducer(AtRisk); p == nil || p.Config.Acks != scenario.AcksAll {
-		told.Why = "a producer that does not wait for replicas has records on one broker alone"
+	if p := e.worstProducer(MetricLossBound); p == nil || p.Config.Acks != scenario.AcksAll {
+		explanation.RootCause = "a producer that does not wait for replicas has records on one broker alone"
 	}
-	return told
+	return explanation
 }
 
 // classUnknown is the class of an explanation that found no cause.
 const classUnknown = "unknown"
 
 // HasCause reports whether an explanation found the root cause.
-func (t *Telling) HasCause() bool { return t != nil && t.Class != classUnknown }
+func (t *Explanation) HasCause() bool { return t != nil && t.Class != classUnknown }
 
-// unknownCause is the Why line for an unknown cause. It states what was ruled out.
-func unknownCause(ruledOut string) string { return "unknown: " + ruledOut }
+// formatUnknownCause is the Why line for an unknown cause. It states what was ruled out.
+func formatUnknownCause(ruledOut string) string { return "unknown: " + ruledOut }
 
-func (e *evidence) unknown(metric, ruledOut string) *Telling {
-	return &Telling{Title: e.title(metric), Class: classUnknown, Why: unknownCause(ruledOut)}
+func (e *runEvidence) unknownExplanation(metric, ruledOut string) *Explanation {
+	return &Explanation{Title: e.title(metric), Class: classUnknown, RootCause: formatUnknownCause(ruledOut)}
 }
 
-// title states the size of a metric in the run.
-func (e *evidence) title(metric string) string {
-	records := result.Number(math.Round(e.value(metric))) + " records"
+// title returns a sentence that states the value of a metric in the run.
+func (e *runEvidence) title(metric string) string {
+	records := result.FormatNumber(math.Round(e.metricValue(metric))) + " records"
 	switch metric {
-	case Stall:
-		return fmt.Sprintf("Writes to a partition stalled for up to %s.", roughly(e.duration(metric)))
-	case Lag:
-		return fmt.Sprintf("Consumers lagged by up to %s.", roughly(e.duration(metric)))
-	case DuplicatedProduced:
+	case MetricStall:
+		return fmt.Sprintf("Writes to a partition stalled for up to %s.", formatRoundedDuration(e.metricDuration(metric)))
+	case MetricLag:
+		return fmt.Sprintf("Consumers lagged by up to %s.", formatRoundedDuration(e.metricDuration(metric)))
+	case MetricDuplicatedProduced:
 		return records + " were written twice."
-	case DuplicatedConsumed:
+	case MetricDuplicatedConsumed:
 		return records + " were processed twice."
 	}
 	if !strings.HasPrefix(metric, "records.") {
@@ -193,8 +202,9 @@ func (e *evidence) title(metric string) string {
 	return records + " were lost."
 }
 
-// value is a metric in the run, or its maximum if it is a distribution. It is 0 if the run has no value.
-func (e *evidence) value(metric string) float64 {
+// metricValue returns the value of a metric in the run, or its maximum if it is a distribution. It
+// returns 0 if the run has no value.
+func (e *runEvidence) metricValue(metric string) float64 {
 	m, found := e.set.Metric(metric)
 	if !found {
 		return 0
@@ -209,15 +219,18 @@ func (e *evidence) value(metric string) float64 {
 	return column[e.run]
 }
 
-// duration is the value of a metric that is measured in seconds.
-func (e *evidence) duration(metric string) time.Duration { return fromSeconds(e.value(metric)) }
+// metricDuration returns the value of a metric that is measured in seconds.
+func (e *runEvidence) metricDuration(metric string) time.Duration {
+	return secondsToDuration(e.metricValue(metric))
+}
 
-func fromSeconds(s float64) time.Duration {
+func secondsToDuration(s float64) time.Duration {
 	return time.Duration(min(s, 100*scenario.Year.Seconds()) * float64(time.Second))
 }
 
-// ofTopic is the name of a metric for one topic. The label includes the cluster if topic names repeat.
-func (e *evidence) ofTopic(metric string, topic *scenario.Topic) string {
+// topicMetricName returns the name of a metric for one topic. The labels include the cluster if
+// several clusters use the topic name.
+func (e *runEvidence) topicMetricName(metric string, topic *scenario.Topic) string {
 	if len(e.spec.Clusters) > 1 {
 		name := metric + "{cluster=" + e.spec.Clusters[topic.Cluster].Name + ",topic=" + topic.Name + "}"
 		if _, found := e.set.Metric(name); found {
@@ -227,43 +240,47 @@ func (e *evidence) ofTopic(metric string, topic *scenario.Topic) string {
 	return metric + "{topic=" + topic.Name + "}"
 }
 
-// worstTopic, worstProducer and worstGroup return the one with the most of a metric in the run, or nil.
-func (e *evidence) worstTopic(metric string) *scenario.Topic {
-	return largest(e.spec.Topics, func(t *scenario.Topic) float64 { return e.value(e.ofTopic(metric, t)) })
+// worstTopic returns the topic with the largest value of a metric in the run, or nil.
+func (e *runEvidence) worstTopic(metric string) *scenario.Topic {
+	return largestBy(e.spec.Topics, func(t *scenario.Topic) float64 { return e.metricValue(e.topicMetricName(metric, t)) })
 }
 
-func (e *evidence) worstProducer(metric string) *scenario.Producer {
-	return largest(e.spec.Producers, func(p *scenario.Producer) float64 { return e.value(metric + "{producer=" + p.Name + "}") })
+func (e *runEvidence) worstProducer(metric string) *scenario.Producer {
+	return largestBy(e.spec.Producers, func(p *scenario.Producer) float64 { return e.metricValue(metric + "{producer=" + p.Name + "}") })
 }
 
-func (e *evidence) worstGroup(metric string) *scenario.Group {
-	return largest(e.spec.Groups, func(g *scenario.Group) float64 { return e.value(metric + "{group=" + g.Name + "}") })
+func (e *runEvidence) worstGroup(metric string) *scenario.Group {
+	return largestBy(e.spec.Groups, func(g *scenario.Group) float64 { return e.metricValue(metric + "{group=" + g.Name + "}") })
 }
 
-// largest returns the first element with the largest size, or nil if no size is positive.
-func largest[T any](all []T, size func(*T) float64) (found *T) {
-	most := 0.0
+// largestBy returns the first element with the largest size, or nil if no size is positive.
+func largestBy[T any](all []T, size func(*T) float64) (found *T) {
+	maxSize := 0.0
 	for i := range all {
-		if s := size(&all[i]); s > most {
-			found, most = &all[i], s
+		if s := size(&all[i]); s > maxSize {
+			found, maxSize = &all[i], s
 		}
 	}
 	return found
 }
 
-// saturation names a broker resource that was fully used during the run, or returns "".
-func (e *evidence) saturation() string {
-	const saturated = 0.95
+// describeSaturation names a broker resource that was fully used during the run, or returns "".
+func (e *runEvidence) describeSaturation() string {
+	const saturationThreshold = 0.95
 	resources := []string{"disk", "network", "cpu"}
-	peak := func(r *string) float64 { return e.value("broker.utilization.peak{resource=" + *r + "}") }
-	if r := largest(resources, peak); r != nil && peak(r) >= saturated {
+	peak := func(r *string) float64 { return e.metricValue("broker.utilization.peak{resource=" + *r + "}") }
+	if r := largestBy(resources, peak); r != nil && peak(r) >= saturationThreshold {
 		return fmt.Sprintf("the brokers could not keep up with the load: the %s of a broker was saturated", strings.Replace(*r, "cpu", "CPU", 1))
 	}
 	return ""
 }
 
-// roughly writes a duration as the summary does.
-func roughly(d time.Duration) string { return result.Quantity(result.Round(d.Seconds(), 3), "s") }
+// formatRoundedDuration formats a duration with three significant digits, as the summary does.
+func formatRoundedDuration(d time.Duration) string {
+	return result.FormatQuantity(result.RoundSignificant(d.Seconds(), 3), "s")
+}
 
-// perSecond writes a rate of records with three significant digits at most.
-func perSecond(rate float64) string { return result.Number(result.Round(rate, 3)) + "/s" }
+// formatRate formats a rate in records per second with at most three significant digits.
+func formatRate(rate float64) string {
+	return result.FormatNumber(result.RoundSignificant(rate, 3)) + "/s"
+}

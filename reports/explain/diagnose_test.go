@@ -18,40 +18,40 @@ import (
 )
 
 // diagnose explains a metric of a result's first run, which it replays if necessary.
-func diagnose(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Telling {
+func diagnose(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Explanation {
 	t.Helper()
-	told, err := explain.Diagnose(set, spec, metric, 0, func() (*eventlog.Story, error) {
-		events, _, err := models.Follow(t.Context(), spec, models.Options{Plane: set.Plane}, 0)
+	explanation, err := explain.Diagnose(set, spec, metric, 0, func() (*eventlog.Log, error) {
+		events, _, err := models.RecordEvents(t.Context(), spec, models.Options{Plane: set.Plane}, 0)
 		if errors.Is(err, models.ErrNoIncident) {
 			err = nil
 		}
 		return events, err
 	})
-	if err != nil || told == nil {
+	if err != nil || explanation == nil {
 		t.Fatalf("no diagnosis of %s: %v", metric, err)
 	}
-	return told
+	return explanation
 }
 
-// withoutReplay explains a metric of a result's first run from the result alone.
-func withoutReplay(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Telling {
+// diagnoseWithoutReplay explains a metric of a result's first run from the result alone.
+func diagnoseWithoutReplay(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Explanation {
 	t.Helper()
-	told, err := explain.Diagnose(set, spec, metric, 0, nil)
-	if err != nil || told == nil {
+	explanation, err := explain.Diagnose(set, spec, metric, 0, nil)
+	if err != nil || explanation == nil {
 		t.Fatalf("no diagnosis of %s: %v", metric, err)
 	}
-	return told
+	return explanation
 }
 
 // runCase simulates one run of a scenario in testdata/causes.
-func runCase(t *testing.T, name, plane string, sets ...string) (*scenario.Spec, *result.Set) {
+func runCase(t *testing.T, name, model string, flags ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
 	text, err := os.ReadFile("testdata/causes/" + name + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var changes []scenario.Override
-	for _, s := range append([]string{"runs=1"}, sets...) {
+	for _, s := range append([]string{"runs=1"}, flags...) {
 		change, err := parse.ParseOverride(s)
 		if err != nil {
 			t.Fatal(err)
@@ -62,93 +62,93 @@ func runCase(t *testing.T, name, plane string, sets ...string) (*scenario.Spec, 
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: plane})
+	set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: model})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return spec, set
 }
 
-func greatest(t *testing.T, set *result.Set, metric string) float64 {
+func maxMetricValue(t *testing.T, set *result.Set, metric string) float64 {
 	t.Helper()
 	m, found := set.Metric(metric)
 	if !found {
 		t.Fatalf("there is no metric %s", metric)
 	}
-	return set.Greatest(m).Value
+	return set.EstimateMax(m).Value
 }
 
-func TestRootCauses(t *testing.T) {
-	effort.Slow(t)
+func TestDiagnoseFindsRootCause(t *testing.T) {
+	effort.SkipIfShort(t)
 	const (
-		buffer  = "records.lost.buffer"
-		noSpare = "the replication factor of orders (2) equals min.insync.replicas"
+		bufferLossMetric    = "records.lost.buffer"
+		noSpareReplicaCause = "the replication factor of orders (2) equals min.insync.replicas"
 	)
-	type expectation struct{ metric, why string }
+	type expectation struct{ metric, rootCause string }
 	batch, flow, both := []string{"batch"}, []string{"flow"}, []string{"batch", "flow"}
 	for _, c := range []struct {
 		name, file string
-		planes     []string
-		sets       []string
+		modelNames []string
+		overrides  []string
 		want       []expectation
 	}{
-		{"a full disk", "full-disk-small", both, nil, []expectation{{buffer, "a disk was full at "}, {explain.Stall, "a disk was full at "}}},
-		{"no spare replica", "no-spare-replica", both, nil, []expectation{{buffer, noSpare}, {explain.Stall, noSpare}, {explain.Lag, noSpare}}},
+		{"a full disk", "full-disk-small", both, nil, []expectation{{bufferLossMetric, "a disk was full at "}, {explain.MetricStall, "a disk was full at "}}},
+		{"no spare replica", "no-spare-replica", both, nil, []expectation{{bufferLossMetric, noSpareReplicaCause}, {explain.MetricStall, noSpareReplicaCause}, {explain.MetricLag, noSpareReplicaCause}}},
 		{
 			"a spare replica", "no-spare-replica", batch,
 			[]string{"topics.orders.replication_factor=3"},
-			[]expectation{{explain.Stall, "one of them did not respond"}},
+			[]expectation{{explain.MetricStall, "one of them did not respond"}},
 		},
 		{
 			"a single replica", "no-spare-replica", batch,
 			[]string{"topics.orders.replication_factor=1", "topics.orders.config.min.insync.replicas=1"},
-			[]expectation{{buffer, "the replication factor of orders is 1"}},
+			[]expectation{{bufferLossMetric, "the replication factor of orders is 1"}},
 		},
-		{"a hot key", "hot-key", both, nil, []expectation{{explain.Lag, "hot partition"}, {explain.Lag, "orders-3"}}},
+		{"a hot key", "hot-key", both, nil, []expectation{{explain.MetricLag, "hot partition"}, {explain.MetricLag, "orders-3"}}},
 		{
 			"an autoscaler at its maximum", "autoscaler-at-maximum-small", batch, nil,
-			[]expectation{{explain.Lag, "at its maximum of 2 members: from 20 s to 80 s, 100/s arrive and 2 consumers handle 40/s"}},
+			[]expectation{{explain.MetricLag, "at its maximum of 2 members: from 20 s to 80 s, 100/s arrive and 2 consumers handle 40/s"}},
 		},
 		{
 			"a crash during an overload", "autoscaler-at-maximum", flow,
 			[]string{"faults=[{at: 70 min, kind: broker_crash, target: broker 1, duration: 1 min}]"},
 			[]expectation{
-				{explain.Lag, "at its maximum of 8 members: from 01:00 to 01:20, 1,600/s arrive and 8 consumers handle 667/s"},
-				{explain.DuplicatedConsumed, "the autoscaler resized the group, and rebalances moved partitions"},
-				{explain.DuplicatedConsumed, "cooperative consumers keep processing"},
+				{explain.MetricLag, "at its maximum of 8 members: from 01:00 to 01:20, 1,600/s arrive and 8 consumers handle 667/s"},
+				{explain.MetricDuplicatedConsumed, "the autoscaler resized the group, and rebalances moved partitions"},
+				{explain.MetricDuplicatedConsumed, "cooperative consumers keep processing"},
 			},
 		},
 		{
 			"duplicates from a rebalance", "autoscaler-at-maximum-small", batch,
 			[]string{"consumers.g.autoscaler.maxReplicaCount=4", "consumers.g.config.max.poll.records=50"},
-			[]expectation{{explain.DuplicatedConsumed, "cooperative consumers keep processing during a rebalance"}},
+			[]expectation{{explain.MetricDuplicatedConsumed, "cooperative consumers keep processing during a rebalance"}},
 		},
-		{"a rebalance", "consumer-returns", both, nil, []expectation{{explain.Lag, "rebalanced"}}},
-		{"a replaced broker", "re-replication", flow, nil, []expectation{{explain.Stall, "behind re-replication traffic after broker 1 was replaced"}}},
+		{"a rebalance", "consumer-returns", both, nil, []expectation{{explain.MetricLag, "rebalanced"}}},
+		{"a replaced broker", "re-replication", flow, nil, []expectation{{explain.MetricStall, "behind re-replication traffic after broker 1 was replaced"}}},
 		{
 			"a broker that catches up", "re-replication", batch,
 			[]string{"faults=[{at: 1 min, kind: broker_stop, target: broker 1, duration: 3 min}]", "duration=5 min"},
-			[]expectation{{explain.Stall, "behind re-replication traffic of broker 1"}},
+			[]expectation{{explain.MetricStall, "behind re-replication traffic of broker 1"}},
 		},
 		{
 			"long transactions", "hot-key", both,
 			[]string{"producers.shop.keys=none", "producers.shop.transactions={every: 20 s}", "consumers.g.processing.time=1 ms", "consumers.g.config.isolation.level=read_committed"},
-			[]expectation{{explain.Lag, "shop keeps each transaction open for 20 s"}},
+			[]expectation{{explain.MetricLag, "shop keeps each transaction open for 20 s"}},
 		},
 	} {
-		for _, plane := range c.planes {
-			t.Run(c.name+"/"+plane, func(t *testing.T) {
+		for _, model := range c.modelNames {
+			t.Run(c.name+"/"+model, func(t *testing.T) {
 				t.Parallel()
 				if c.name == "a broker that catches up" {
-					effort.Long(t, "a replaced broker")
+					effort.SkipUnlessLong(t, "a replaced broker")
 				}
-				spec, set := runCase(t, c.file, plane, c.sets...)
+				spec, set := runCase(t, c.file, model, c.overrides...)
 				for _, w := range c.want {
-					if greatest(t, set, w.metric) == 0 {
+					if maxMetricValue(t, set, w.metric) == 0 {
 						t.Fatalf("%s is 0", w.metric)
 					}
-					if why := diagnose(t, set, spec, w.metric).Why; !strings.Contains(why, w.why) {
-						t.Errorf("the cause of %s is %q, want one with %q", w.metric, why, w.why)
+					if rootCause := diagnose(t, set, spec, w.metric).RootCause; !strings.Contains(rootCause, w.rootCause) {
+						t.Errorf("the cause of %s is %q, want one with %q", w.metric, rootCause, w.rootCause)
 					}
 				}
 			})
@@ -157,47 +157,47 @@ func TestRootCauses(t *testing.T) {
 }
 
 // flagsOf returns the overrides of a fix as text.
-func flagsOf(cure explain.Cure) []string { return explain.AsCures([]explain.Cure{cure})[0].Set }
+func flagsOf(fix explain.Fix) []string { return explain.ToResultFixes([]explain.Fix{fix})[0].Overrides }
 
 func TestOpenTransactionIsNamedAndFixed(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	slower := "producers.app.rate=20/s"
 	spec, set := runCase(t, "open-transaction", "batch", slower)
 	// The timeout of 300 s, plus up to 10 s until the coordinator checks it, and the time to deliver.
-	if lag := greatest(t, set, explain.Lag); lag < 290 || lag > 325 {
+	if lag := maxMetricValue(t, set, explain.MetricLag); lag < 290 || lag > 325 {
 		t.Errorf("the lag is %v s, want 290 to 325", lag)
 	}
-	told := diagnose(t, set, spec, explain.Lag)
-	if want := "member 1 of pricing left a transaction open, which blocked ledger until transaction.timeout.ms (5 min) expired"; told.Why != want {
-		t.Errorf("the cause is %q, want %q", told.Why, want)
+	explanation := diagnose(t, set, spec, explain.MetricLag)
+	if want := "member 1 of pricing left a transaction open, which blocked ledger until transaction.timeout.ms (5 min) expired"; explanation.RootCause != want {
+		t.Errorf("the cause is %q, want %q", explanation.RootCause, want)
 	}
-	if slices.ContainsFunc(told.Rules, func(r explain.Rule) bool { return strings.Contains(r.Words, "more members than partitions") }) {
-		t.Errorf("an unrelated rule is given: %v", told.Rules)
+	if slices.ContainsFunc(explanation.Rules, func(r explain.Rule) bool { return strings.Contains(r.Description, "more members than partitions") }) {
+		t.Errorf("an unrelated rule is given: %v", explanation.Rules)
 	}
 	// The dead member's partitions still wait for session.timeout.ms, which is 45 s.
-	if _, fixed := runCase(t, "open-transaction", "batch", append(flagsOf(told.Cures[0]), slower)...); greatest(t, fixed, explain.Lag) > 60 {
-		t.Errorf("with %v the lag is %v s, want 60 at most", told.Cures[0].Set, greatest(t, fixed, explain.Lag))
+	if _, fixed := runCase(t, "open-transaction", "batch", append(flagsOf(explanation.Fixes[0]), slower)...); maxMetricValue(t, fixed, explain.MetricLag) > 60 {
+		t.Errorf("with %v the lag is %v s, want 60 at most", explanation.Fixes[0].Overrides, maxMetricValue(t, fixed, explain.MetricLag))
 	}
 }
 
 func TestFullDiskIsNamedAndFixed(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, set := runCase(t, "full-disk", "flow")
-	told := diagnose(t, set, spec, "records.lost.buffer")
-	if !strings.HasPrefix(told.Why, "a disk was full at 215 s") || len(told.Cures) != 2 { // 10 GiB / 50 MB/s
-		t.Fatalf("the cause is %q, with the fixes %v", told.Why, told.Cures)
+	explanation := diagnose(t, set, spec, "records.lost.buffer")
+	if !strings.HasPrefix(explanation.RootCause, "a disk was full at 215 s") || len(explanation.Fixes) != 2 { // 10 GiB / 50 MB/s
+		t.Fatalf("the cause is %q, with the fixes %v", explanation.RootCause, explanation.Fixes)
 	}
-	for _, cure := range told.Cures {
-		if _, fixed := runCase(t, "full-disk", "flow", flagsOf(cure)...); greatest(t, fixed, "records.lost.buffer") > 0 || greatest(t, fixed, "disk.used") >= 1 {
-			t.Errorf("the disk still fills with %v", cure.Set)
+	for _, fix := range explanation.Fixes {
+		if _, fixed := runCase(t, "full-disk", "flow", flagsOf(fix)...); maxMetricValue(t, fixed, "records.lost.buffer") > 0 || maxMetricValue(t, fixed, "disk.used") >= 1 {
+			t.Errorf("the disk still fills with %v", fix.Overrides)
 		}
 	}
-	// A batch run of this size is not replayed, and still gets its cause.
+	// A batch run of this size is not replayed, but its cause is still found.
 	set.Plane = "batch"
-	if why := withoutReplay(t, set, spec, "records.lost.buffer").Why; why != told.Why {
-		t.Errorf("without a replay the cause is %q, want %q", why, told.Why)
+	if rootCause := diagnoseWithoutReplay(t, set, spec, "records.lost.buffer").RootCause; rootCause != explanation.RootCause {
+		t.Errorf("without a replay the cause is %q, want %q", rootCause, explanation.RootCause)
 	}
 }
 
@@ -211,14 +211,14 @@ topics: [{name: t, partitions: 12, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB}]
 consumers: [{group: h, topics: [t], processing: {time: 1 ms}, autoscaler: {kind: keda, min: 1, max: 4, lag_threshold: 1000}}]
 `)
-	set := lagging(ofH(1, 1, 1, 1, ""))
-	longest := []result.Column{{Name: "max", Values: []float64{90}}}
+	set := newLaggingResult(decisionForGroupH(1, 1, 1, 1, ""))
+	longest := []result.SampleColumn{{Name: "max", Values: []float64{90}}}
 	set.Metrics = []result.Metric{{Name: "lag.time", Samples: longest}, {Name: "lag.time{group=h}", Kind: result.Distribution, Samples: longest}}
-	told := withoutReplay(t, set, spec, explain.Lag)
-	if !strings.HasPrefix(told.Why, "unknown: ") || len(told.Rules)+len(told.Cures) > 0 {
-		t.Errorf("the cause is %q, with the rules %v and the fixes %v", told.Why, told.Rules, told.Cures)
+	explanation := diagnoseWithoutReplay(t, set, spec, explain.MetricLag)
+	if !strings.HasPrefix(explanation.RootCause, "unknown: ") || len(explanation.Rules)+len(explanation.Fixes) > 0 {
+		t.Errorf("the cause is %q, with the rules %v and the fixes %v", explanation.RootCause, explanation.Rules, explanation.Fixes)
 	}
-	if scaling, _ := explain.Scaling(set, told); scaling.Why != told.Why || len(scaling.Rules) > 0 {
-		t.Errorf("the autoscaler's section gives the cause %q and the rules %v", scaling.Why, scaling.Rules)
+	if scaling, _ := explain.ExplainScaling(set, explanation); scaling.RootCause != explanation.RootCause || len(scaling.Rules) > 0 {
+		t.Errorf("the autoscaler's section gives the cause %q and the rules %v", scaling.RootCause, scaling.Rules)
 	}
 }

@@ -17,66 +17,68 @@ import (
 // classFullDisk is an outage that began with a broker stopping because its disk was full.
 const classFullDisk = "full disk"
 
-func diskFullWords(spec *scenario.Spec, at time.Duration) string {
-	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.Clock(at, spec.Duration))
+func describeFullDisk(spec *scenario.Spec, at time.Duration) string {
+	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.FormatClock(at, spec.Duration))
 }
 
-// blameFullDisk sets the cause, the rule and the fixes for a disk of a cluster that was full at a time.
-func (t *Telling) blameFullDisk(spec *scenario.Spec, cluster int, at time.Duration) {
-	t.Class, t.Why = classFullDisk, diskFullWords(spec, at)+": retention keeps more data than the disk holds"
+// blameFullDisk sets the root cause, the rule and the fixes for a disk in the given cluster that
+// filled up at the given time.
+func (t *Explanation) blameFullDisk(spec *scenario.Spec, cluster int, at time.Duration) {
+	t.Class, t.RootCause = classFullDisk, describeFullDisk(spec, at)+": retention keeps more data than the disk holds"
 	t.Rules = []Rule{{
 		"Retention limits the age and size of each partition, and ignores free space. When an append fails, the log directory goes offline, and a broker without another directory halts.",
 		"core/.../log/LogManager.scala, handleLogDirFailure",
 	}}
-	usage := diskUsageOf(spec, cluster)
-	t.Cures = append(usage.smallerLogs(), usage.largerDisks()...)
+	usage := estimateDiskUsage(spec, cluster)
+	t.Fixes = append(usage.suggestSmallerRetention(), usage.suggestLargerDisks()...)
 }
 
 // traceToFullDisk replaces the cause of an outage if a full disk stopped a broker of the affected partition.
-func (t *teller) traceToFullDisk() {
-	// In these classes the partition lacked a broker. Records that a failover loses keep their own cause as well.
+func (t *explainer) traceToFullDisk() {
+	// In the outage classes, a broker of the partition was unavailable, and the full disk replaces
+	// the cause. The loss classes keep their own cause in addition.
 	outages := []string{
 		"dead leader", "no leader", classMinISR, "silent follower", "election", "no controller",
 		"no leader to read from", "silent replica", "no coordinator", "new leader", "not written",
 	}
 	losses := []string{"crash tail", "lagging follower", "unclean election", "no leader at the end", "never arrived", "sent again"}
 	for _, full := range t.FullDisks {
-		_, down := t.awayAt(full.Broker, max(full.At, t.scope.from))
-		affected := t.told.Class == "no controller" || t.told.Class == "no coordinator" || t.concerns(t.partition, full.Broker)
+		_, down := t.outageAt(full.Broker, max(full.At, t.clusterWindow.from))
+		affected := t.explanation.Class == "no controller" || t.explanation.Class == "no coordinator" || t.isReplicaOrController(t.partition, full.Broker)
 		switch {
-		case !down || !affected || full.At > t.scope.to || t.outlastsFailover(full):
-		case slices.Contains(outages, t.told.Class):
-			t.told.blameFullDisk(t.Spec, 0, full.At)
+		case !down || !affected || full.At > t.clusterWindow.to || t.isUnrelatedFailover(full):
+		case slices.Contains(outages, t.explanation.Class):
+			t.explanation.blameFullDisk(t.Spec, 0, full.At)
 			return
-		case slices.Contains(losses, t.told.Class) && full.At >= t.scope.from:
-			t.told.Why = diskFullWords(t.Spec, full.At) + "; " + t.told.Why
+		case slices.Contains(losses, t.explanation.Class) && full.At >= t.clusterWindow.from:
+			t.explanation.RootCause = describeFullDisk(t.Spec, full.At) + "; " + t.explanation.RootCause
 			return
 		}
 	}
 }
 
-// outlastsFailover reports whether a full disk's failover was over before the explained events began, and those
-// are just the failover of another broker.
-func (t *teller) outlastsFailover(full eventlog.FullDisk) bool {
-	failover := slices.Contains([]string{"dead leader", "silent follower", "election", "silent replica", "new leader"}, t.told.Class)
-	return failover && full.At+t.fencingSpan() < t.scope.from
+// isUnrelatedFailover reports whether the explained events are the failover of another broker, and
+// the failover caused by the full disk had finished before they began.
+func (t *explainer) isUnrelatedFailover(full eventlog.FullDisk) bool {
+	failover := slices.Contains([]string{"dead leader", "silent follower", "election", "silent replica", "new leader"}, t.explanation.Class)
+	return failover && full.At+t.maxFencingDelay() < t.clusterWindow.from
 }
 
-// diskFullAt is when the run's first disk was full.
-func (e *evidence) diskFullAt() (at time.Duration, full bool) {
-	at = e.duration("disk.full.after")
+// diskFullAt returns when the first disk filled up in the run, and whether any did.
+func (e *runEvidence) diskFullAt() (at time.Duration, full bool) {
+	at = e.metricDuration("disk.full.after")
 	return at, at > 0
 }
 
-// fullDisk explains failed writes by a full disk, unless most of them failed before it was full.
-func (e *evidence) fullDisk(metric string) *Telling {
+// explainFullDisk explains failed writes by a full disk, unless most of them failed before it was full.
+func (e *runEvidence) explainFullDisk(metric string) *Explanation {
 	at, full := e.diskFullAt()
 	if !full {
 		return nil
 	}
-	if slices.ContainsFunc(e.brokerFaults(), func(f *scenario.Fault) bool { return f.At < at }) || e.value("throttled.time") > 0 {
+	if slices.ContainsFunc(e.brokerFaults(), func(f *scenario.Fault) bool { return f.At < at }) || e.metricValue("throttled.time") > 0 {
 		before, after := 0.0, 0.0
-		for k, missing := range e.shortfall() {
+		for k, missing := range e.ackShortfall() {
 			if e.set.Grid.At(k) < at {
 				before += max(0, missing)
 			} else {
@@ -94,34 +96,34 @@ func (e *evidence) fullDisk(metric string) *Telling {
 	if e.spec.Clusters[cluster].Brokers[0].Hardware.Disk == 0 && len(e.spec.Clusters) > 1 {
 		return nil // the disk is in another cluster
 	}
-	told := &Telling{Title: e.title(metric), Steps: []Step{{at, "the first disk is full, and its broker stops", true}}}
-	told.blameFullDisk(e.spec, cluster, at)
-	return told
+	explanation := &Explanation{Title: e.title(metric), Steps: []Step{{at, "the first disk is full, and its broker stops", true}}}
+	explanation.blameFullDisk(e.spec, cluster, at)
+	return explanation
 }
 
 // diskUsage estimates how much each topic of a cluster stores on one broker.
 type diskUsage struct {
-	spec    *scenario.Spec
-	cluster *scenario.Cluster
-	size    float64 // of the smallest disk, in bytes
-	topics  []topicUsage
+	spec      *scenario.Spec
+	cluster   *scenario.Cluster
+	diskBytes float64 // size of the smallest disk
+	topics    []topicUsage
 }
 
 type topicUsage struct {
 	*scenario.Topic
-	replicas float64 // on the broker with the most
-	rate     float64 // bytes/s into one partition
-	kept     float64 // bytes of all those replicas once retention deletes, or at the end if it never does
+	replicasPerBroker float64 // on the broker with the most replicas of the topic
+	bytesPerSecond    float64 // write rate of one partition
+	retainedBytes     float64 // per broker, at the retention limit or, without one, at the end of the run
 }
 
-// plannedFill is the share of a disk that a fix plans to use. The rest absorbs uneven partitions and traffic peaks.
-const plannedFill = 0.7
+// targetDiskUtilization is the share of a disk that a fix plans to use. The rest absorbs uneven partitions and traffic peaks.
+const targetDiskUtilization = 0.7
 
-func diskUsageOf(spec *scenario.Spec, cluster int) *diskUsage {
-	u := &diskUsage{spec: spec, cluster: &spec.Clusters[cluster], size: math.Inf(1)}
+func estimateDiskUsage(spec *scenario.Spec, cluster int) *diskUsage {
+	u := &diskUsage{spec: spec, cluster: &spec.Clusters[cluster], diskBytes: math.Inf(1)}
 	for i := range u.cluster.Brokers {
 		if h := u.cluster.Brokers[i].Hardware; h != nil && h.Disk > 0 {
-			u.size = min(u.size, float64(h.Disk))
+			u.diskBytes = min(u.diskBytes, float64(h.Disk))
 		}
 	}
 	for i := range spec.Topics {
@@ -129,67 +131,67 @@ func diskUsageOf(spec *scenario.Spec, cluster int) *diskUsage {
 		if topic.Cluster != cluster {
 			continue
 		}
-		x := topicUsage{Topic: topic, replicas: float64(share(topic.Partitions*topic.ReplicationFactor, len(u.cluster.Brokers)))}
+		x := topicUsage{Topic: topic, replicasPerBroker: float64(ceilDiv(topic.Partitions*topic.ReplicationFactor, len(u.cluster.Brokers)))}
 		for _, f := range guarantee.Feeds(spec, i) {
-			x.rate += f.Records(0, spec.Duration) * f.RecordSize / spec.Duration.Seconds() / float64(topic.Partitions)
+			x.bytesPerSecond += f.Records(0, spec.Duration) * f.RecordSize / spec.Duration.Seconds() / float64(topic.Partitions)
 		}
 		horizon := 100 * scenario.Year
 		if topic.Config.RetentionTime == scenario.Forever && topic.Config.RetentionBytes == scenario.Unbounded {
 			horizon = spec.Duration
 		}
-		x.kept = x.replicas * (spec.Keeps(i, x.rate, horizon, 1) + x.rate*topic.Config.FileDeleteDelay.Seconds())
+		x.retainedBytes = x.replicasPerBroker * (spec.RetainedBytes(i, x.bytesPerSecond, horizon, 1) + x.bytesPerSecond*topic.Config.FileDeleteDelay.Seconds())
 		u.topics = append(u.topics, x)
 	}
 	return u
 }
 
-func (u *diskUsage) total() (sum float64) {
+func (u *diskUsage) totalBytes() (sum float64) {
 	for i := range u.topics {
-		sum += u.topics[i].kept
+		sum += u.topics[i].retainedBytes
 	}
 	return sum
 }
 
-// largerDisks offers disks that hold everything that retention keeps.
-func (u *diskUsage) largerDisks() []Cure {
-	if math.IsInf(u.size, 1) {
+// suggestLargerDisks suggests disks that are large enough for all retained data.
+func (u *diskUsage) suggestLargerDisks() []Fix {
+	if math.IsInf(u.diskBytes, 1) {
 		return nil
 	}
-	gib := int64(math.Ceil(max(2*u.size, u.total()/plannedFill) / float64(unit.GiB)))
-	return []Cure{{
-		Setting: fmt.Sprintf("disks of %s instead of %s, which hold all that retention keeps", bytes(gib*int64(unit.GiB)), bytes(int64(u.size))),
-		Price:   "the additional storage",
-		Set:     []scenario.Override{inCluster(u.cluster, "hardware.disk", fmt.Sprintf("%dGiB", gib))},
+	gib := int64(math.Ceil(max(2*u.diskBytes, u.totalBytes()/targetDiskUtilization) / float64(unit.GiB)))
+	return []Fix{{
+		Description: fmt.Sprintf("disks of %s instead of %s, which hold all that retention keeps", formatBytes(gib*int64(unit.GiB)), formatBytes(int64(u.diskBytes))),
+		TradeOff:    "the additional storage",
+		Overrides:   []scenario.Override{clusterOverride(u.cluster, "hardware.disk", fmt.Sprintf("%dGiB", gib))},
 	}}
 }
 
-// smallerLogs offers a retention.bytes that fits the disks. Small topics keep all their data, and the others
-// share the remaining space in proportion to their traffic.
-func (u *diskUsage) smallerLogs() []Cure {
-	room, inflow := plannedFill*u.size, 0.0
+// suggestSmallerRetention suggests a retention.bytes that fits the disks. Small topics keep all
+// their data, and the others share the remaining space in proportion to their traffic.
+func (u *diskUsage) suggestSmallerRetention() []Fix {
+	freeBytes, inflow := targetDiskUtilization*u.diskBytes, 0.0
 	var large []topicUsage
 	for _, x := range u.topics {
-		if x.kept <= plannedFill*u.size/float64(2*len(u.topics)) {
-			room -= x.kept
+		if x.retainedBytes <= targetDiskUtilization*u.diskBytes/float64(2*len(u.topics)) {
+			freeBytes -= x.retainedBytes
 		} else {
-			large, inflow = append(large, x), inflow+x.replicas*x.rate
+			large, inflow = append(large, x), inflow+x.replicasPerBroker*x.bytesPerSecond
 		}
 	}
-	if len(large) == 0 || u.total() <= plannedFill*u.size {
+	if len(large) == 0 || u.totalBytes() <= targetDiskUtilization*u.diskBytes {
 		return nil
 	}
 	// A log exceeds retention.bytes by up to one segment, and by what arrives until the next check and the deletion.
-	const frequentCheck, segments = 10 * time.Second, 8
-	holds, check := room/inflow, u.cluster.Config.RetentionCheckInterval // holds is in seconds of traffic
+	const shortCheckInterval, segmentsPerLog = 10 * time.Second, 8
+	retainedSeconds, check := freeBytes/inflow, u.cluster.Config.RetentionCheckInterval // seconds of traffic that fit on the disk
 	var set, broker []scenario.Override
-	if check > frequentCheck && check.Seconds() > holds/4 {
-		check = frequentCheck
-		broker = append(broker, inCluster(u.cluster, "config.log.retention.check.interval.ms", check))
+	if check > shortCheckInterval && check.Seconds() > retainedSeconds/4 {
+		check = shortCheckInterval
+		broker = append(broker, clusterOverride(u.cluster, "config.log.retention.check.interval.ms", check))
 	}
 	for _, x := range large {
-		space := x.rate * holds
-		segment := min(float64(x.Config.SegmentBytes), max(float64(unit.MiB), space/segments))
-		keep := int64(space-segment-x.rate*(check+x.Config.FileDeleteDelay).Seconds()) / int64(unit.MiB) * int64(unit.MiB)
+		space := x.bytesPerSecond * retainedSeconds
+		segment := min(float64(x.Config.SegmentBytes), max(float64(unit.MiB), space/segmentsPerLog))
+		keep := int64(space-segment-x.bytesPerSecond*(check+x.Config.FileDeleteDelay).Seconds()) / int64(unit.MiB) * int64(unit.MiB)
 		if keep <= 0 {
 			return nil
 		}
@@ -203,15 +205,15 @@ func (u *diskUsage) smallerLogs() []Cure {
 	if len(set)+len(broker) == 0 {
 		return nil
 	}
-	return []Cure{{
-		Setting: smallerLogsWords(set, broker),
-		Price:   fmt.Sprintf("logs hold less than %s of traffic, and a consumer that lags further loses records", roughly(fromSeconds(holds))),
-		Set:     append(set, broker...),
+	return []Fix{{
+		Description: describeRetentionFix(set, broker),
+		TradeOff:    fmt.Sprintf("logs hold less than %s of traffic, and a consumer that lags further loses records", formatRoundedDuration(secondsToDuration(retainedSeconds))),
+		Overrides:   append(set, broker...),
 	}}
 }
 
-// smallerLogsWords names the settings that the flags of smallerLogs change.
-func smallerLogsWords(topics, broker []scenario.Override) string {
+// describeRetentionFix names the settings that suggestSmallerRetention changes.
+func describeRetentionFix(topics, broker []scenario.Override) string {
 	var others []string
 	if slices.ContainsFunc(topics, func(o scenario.Override) bool { return strings.HasSuffix(o.Path, ".segment.bytes") }) {
 		others = append(others, "a smaller segment.bytes")
@@ -219,9 +221,9 @@ func smallerLogsWords(topics, broker []scenario.Override) string {
 	if len(broker) > 0 {
 		others = append(others, "a shorter log.retention.check.interval.ms on the brokers")
 	}
-	words := "a retention.bytes that fits the disks"
+	text := "a retention.bytes that fits the disks"
 	if len(others) > 0 {
-		words += ", with " + strings.Join(others, " and ")
+		text += ", with " + strings.Join(others, " and ")
 	}
-	return words
+	return text
 }

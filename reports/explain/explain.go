@@ -1,8 +1,7 @@
-// Package explain tells in words why a replication lost a record, had one twice or
-// stood still: what happened, with the simulated times, which of Kafka's rules made
-// it so, and what would have prevented it at which price. It reads what was written
-// down (models/result/eventlog) and decides nothing: which records ended how is the
-// ledger's word.
+// Package explain describes why a run lost a record, duplicated a record or stalled. An explanation
+// lists the events with their simulated times, the Kafka rules that caused the outcome, and the
+// fixes that would have prevented it, each with its trade-off. The package only reads the event log
+// (models/result/eventlog); the outcome of each record is determined by the ledger.
 package explain
 
 import (
@@ -15,180 +14,187 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// Metrics that can be explained beside the losses of the ledger.
+// Names of the metrics that can be explained in addition to the loss metrics.
 const (
-	DuplicatedProduced = "records.duplicated.produced"
-	DuplicatedConsumed = "records.duplicated.consumed"
-	Stall              = "produce.stall"
+	MetricDuplicatedProduced = "records.duplicated.produced"
+	MetricDuplicatedConsumed = "records.duplicated.consumed"
+	MetricStall              = "produce.stall"
 )
 
-// AtRisk is the metric of what could have been lost. No run shows how.
-const AtRisk = "loss.bound.acked"
+// MetricLossBound names the upper bound on the loss of acknowledged records. It is computed, so no
+// event in a run corresponds to it.
+const MetricLossBound = "loss.bound.acked"
 
-// WorthTelling is how long a partition must have acknowledged nothing to be told of:
-// below it are a batch's ordinary wait and its way.
-const WorthTelling = time.Second
+// MinReportedDelay is the shortest stall or lag that is explained. Shorter delays are normal
+// batching and network time.
+const MinReportedDelay = time.Second
 
-// Losses are the metrics of the ledger's losses, the worst first.
-func Losses() []string {
-	ends := eventlog.Losses()
-	names := make([]string, 0, len(ends))
-	for _, e := range ends {
+// LossMetrics returns the names of the metrics that count lost records, the most severe first.
+func LossMetrics() []string {
+	outcomes := eventlog.LossOutcomes()
+	names := make([]string, 0, len(outcomes))
+	for _, e := range outcomes {
 		names = append(names, e.Metric())
 	}
 	return names
 }
 
-// Duplicates are the metrics of records that are there twice.
-func Duplicates() []string { return []string{DuplicatedProduced, DuplicatedConsumed} }
+// DuplicateMetrics returns the names of the metrics that count duplicated records.
+func DuplicateMetrics() []string { return []string{MetricDuplicatedProduced, MetricDuplicatedConsumed} }
 
-// Subjects are all metrics that Tell knows.
-func Subjects() []string { return append(append(Losses(), Duplicates()...), Stall, Lag) }
-
-// A Telling is the story of one record, or of one stall.
-type Telling struct {
-	Metric      string
-	Replication int
-	Title       string // what happened, a sentence
-	Class       string // which of the ways in which it can happen, a word or two
-	Why         string // the root cause, as the summary's Why line states it
-	Group       string // the consumer group that it is about, or ""
-	Steps       []Step // in order of time
-	Rules       []Rule
-	Cures       []Cure
-	ByClock     bool // of hours: its times are written as a clock's
-	OfIncident  bool // the steps are those of one incident on a small copy of the cluster
-
-	story  *eventlog.Story  // that the steps were taken from, or nil
-	waited time.Duration // the length of the stall or lag in that story
+// ExplainableMetrics returns the names of the loss, duplicate, stall and lag metrics that Explain
+// supports.
+func ExplainableMetrics() []string {
+	return append(append(LossMetrics(), DuplicateMetrics()...), MetricStall, MetricLag)
 }
 
-// A Step is one thing that happened. At counts from the scenario's time 0.
+// An Explanation describes how one record was lost, duplicated or delayed, or how one stall came
+// about.
+type Explanation struct {
+	Metric            string
+	Replication       int
+	Title             string // one sentence on what happened
+	Class             string // short name of the failure mode
+	RootCause         string // shown in the summary's Why line
+	Group             string // the affected consumer group, or ""
+	Steps             []Step // in chronological order
+	Rules             []Rule
+	Fixes             []Fix
+	UsesClockTime     bool // print times as hh:mm:ss, for runs of an hour or more
+	IsSampledIncident bool // the steps come from one incident on a scaled-down cluster
+
+	eventLog *eventlog.Log // source of the steps, or nil
+	delay    time.Duration // length of the stall or lag in eventLog
+}
+
+// A Step is one event in an explanation. At is measured from the start of the scenario.
 type Step struct {
-	At    time.Duration
-	Words string
+	At          time.Duration
+	Description string
 
-	own bool // of what is told of, and not of the cluster around it
+	isPrimary bool // concerns the explained record or stall, not the surrounding cluster
 }
 
-// A Rule is what made it so, and where Kafka says it.
-type Rule struct{ Words, Source string }
+// A Rule describes the Kafka behavior that caused an outcome, and cites where it is implemented or
+// specified.
+type Rule struct{ Description, Source string }
 
-// Tell tells of the first record of s that metric counts, or of its longest stall;
-// false when there is none.
-func Tell(s *eventlog.Story, metric string) (Telling, bool) {
-	t := &teller{Story: s, told: Telling{Metric: metric, Replication: s.Replication, story: s}}
+// Explain explains the first record in s that metric counts, or the longest stall or lag. It
+// returns false if there is nothing to explain.
+func Explain(s *eventlog.Log, metric string) (Explanation, bool) {
+	t := &explainer{Log: s, explanation: Explanation{Metric: metric, Replication: s.Replication, eventLog: s}}
 	found := false
 	switch metric {
-	case DuplicatedProduced:
-		found = t.writtenTwice()
-	case DuplicatedConsumed:
-		found = t.processedTwice()
-	case Stall:
-		found = t.stalled()
-	case Lag:
-		found = t.lagged()
-	case Unanswered()[0], Unanswered()[1], Open:
-		t.unanswered()
+	case MetricDuplicatedProduced:
+		found = t.explainDuplicateWrite()
+	case MetricDuplicatedConsumed:
+		found = t.explainDuplicateProcessing()
+	case MetricStall:
+		found = t.explainStall()
+	case MetricLag:
+		found = t.explainLag()
+	case UnansweredMetrics()[0], UnansweredMetrics()[1], MetricOpenRequests:
+		t.explainUnansweredRequests()
 		found = true
 	default:
-		for _, e := range eventlog.Losses() {
+		for _, e := range eventlog.LossOutcomes() {
 			if e.Metric() == metric {
-				found = t.lost(e)
+				found = t.explainLoss(e)
 			}
 		}
 	}
 	if !found {
-		return t.told, false
+		return t.explanation, false
 	}
-	t.told.Why = cmp.Or(t.told.Why, why(t.told.Class))
-	if t.told.Why == "" {
-		t.told.Class, t.told.Why = classUnknown, unknownCause("the events of the run match no known cause")
+	t.explanation.RootCause = cmp.Or(t.explanation.RootCause, describeClass(t.explanation.Class))
+	if t.explanation.RootCause == "" {
+		t.explanation.Class, t.explanation.RootCause = classUnknown, formatUnknownCause("the events of the run match no known cause")
 	}
 	t.traceToFullDisk()
-	if s.Limited {
-		t.rule("The run was too long to be followed whole: what is told here may lack its end.", "this program")
+	if s.Incomplete {
+		t.addRule("The run was too long to be followed whole: what is told here may lack its end.", "this program")
 	}
-	if len(t.told.Cures) == 0 && metric != Lag && t.told.Class != classUnknown {
-		t.advise("no setting that is known here; an application that has a second way out, such as a standby cluster, goes on",
+	if len(t.explanation.Fixes) == 0 && metric != MetricLag && t.explanation.Class != classUnknown {
+		t.addManualFix("no setting that is known here; an application that has a second way out, such as a standby cluster, goes on",
 			"another cluster, and records whose order is kept in each of the two only")
 	}
-	t.order()
-	return t.told, true
+	t.sortAndTrimSteps()
+	return t.explanation, true
 }
 
-// A teller is the telling of one story.
-type teller struct {
-	*eventlog.Story
-	told   Telling
-	causes []time.Duration // when the faults began that are blamed; steps at these times are never left out
+// An explainer builds an Explanation from the event log of one run.
+type explainer struct {
+	*eventlog.Log
+	explanation Explanation
+	causeTimes  []time.Duration // start times of the blamed faults; steps at these times are never omitted
 
-	// The partition and the period whose cluster events were told last.
-	partition int32
-	scope     window
+	// The partition and the time window for which cluster events were most recently added.
+	partition     int32
+	clusterWindow timeWindow
 }
 
-// step adds what happened to what is told of.
-func (t *teller) step(at time.Duration, format string, args ...any) {
-	t.told.Steps = append(t.told.Steps, Step{at, fmt.Sprintf(format, args...), true})
+// addStep adds an event that concerns the explained record or stall.
+func (t *explainer) addStep(at time.Duration, format string, args ...any) {
+	t.explanation.Steps = append(t.explanation.Steps, Step{at, fmt.Sprintf(format, args...), true})
 }
 
-// around adds what happened in the cluster around it.
-func (t *teller) around(at time.Duration, format string, args ...any) {
-	t.told.Steps = append(t.told.Steps, Step{at, fmt.Sprintf(format, args...), false})
+// addContextStep adds an event in the surrounding cluster. Such steps may be omitted from a long
+// explanation.
+func (t *explainer) addContextStep(at time.Duration, format string, args ...any) {
+	t.explanation.Steps = append(t.explanation.Steps, Step{at, fmt.Sprintf(format, args...), false})
 }
 
-func (t *teller) rule(words, source string) {
-	t.told.Rules = append(t.told.Rules, Rule{words, source})
+func (t *explainer) addRule(words, source string) {
+	t.explanation.Rules = append(t.explanation.Rules, Rule{words, source})
 }
 
-// mostAround is how many steps of the cluster are told; of more than that the middle
-// is left out.
-const mostAround = 24
+// maxContextSteps is the maximum number of cluster events in an explanation. If there are more,
+// those in the middle are omitted.
+const maxContextSteps = 24
 
-// order puts the steps into the order of their times, and leaves out the middle of a
-// long tale of the cluster.
-func (t *teller) order() {
-	steps := t.told.Steps
+// sortAndTrimSteps sorts the steps by time and omits the middle of a long series of cluster events.
+func (t *explainer) sortAndTrimSteps() {
+	steps := t.explanation.Steps
 	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
-	others := 0
+	contextSteps := 0
 	for i := range steps {
-		if !steps[i].own {
-			others++
+		if !steps[i].isPrimary {
+			contextSteps++
 		}
 	}
-	if others <= mostAround {
+	if contextSteps <= maxContextSteps {
 		return
 	}
 	kept := make([]Step, 0, len(steps))
-	seen, left, gap := 0, others-mostAround, -1
+	seen, omitted, gap := 0, contextSteps-maxContextSteps, -1
 	for _, s := range steps {
-		if s.own {
+		if s.isPrimary {
 			kept = append(kept, s)
 			continue
 		}
 		seen++
 		switch {
-		case seen <= mostAround/2 || seen > others-mostAround/2:
+		case seen <= maxContextSteps/2 || seen > contextSteps-maxContextSteps/2:
 			kept = append(kept, s)
-		case slices.Contains(t.causes, s.At):
-			kept, left = append(kept, s), left-1
+		case slices.Contains(t.causeTimes, s.At):
+			kept, omitted = append(kept, s), omitted-1
 		case gap < 0:
 			gap, kept = len(kept), append(kept, Step{At: s.At})
 		}
 	}
 	if gap >= 0 {
-		kept[gap].Words = fmt.Sprintf("… and %d more changes in the cluster, which are left out here", left)
+		kept[gap].Description = fmt.Sprintf("… and %d more changes in the cluster, which are left out here", omitted)
 	}
-	t.told.Steps = kept
+	t.explanation.Steps = kept
 }
 
-// first is the first record with an end, and how many there are; -1 for none. What a group
-// writes, a copy or a retry, does not count: the ledger has the record that it stands for.
-func (t *teller) first(end eventlog.End) (id int32, count int) {
+// firstRecordWithOutcome returns the first record with the given outcome, or -1, and the number of
+// such records. Records that a consumer group forwards or retries are skipped, because the ledger
+// counts the original record.
+func (t *explainer) firstRecordWithOutcome(outcome eventlog.RecordOutcome) (id int32, count int) {
 	id = -1
 	for i := range t.Records {
-		if t.Records[i].End != end || t.Producers[t.Records[i].Producer].OfMember {
+		if t.Records[i].Outcome != outcome || t.Producers[t.Records[i].Producer].IsForwarder {
 			continue
 		}
 		if id < 0 {
@@ -199,48 +205,50 @@ func (t *teller) first(end eventlog.End) (id int32, count int) {
 	return id, count
 }
 
-// recordName names a record as its producer would: by its number there, from 1.
-func (t *teller) recordName(id int32) string {
+// recordName describes a record by its producer and its 1-based position among that producer's
+// records.
+func (t *explainer) recordName(id int32) string {
 	number := 0
 	for i := range t.Records[:id+1] {
 		if t.Records[i].Producer == t.Records[id].Producer {
 			number++
 		}
 	}
-	return fmt.Sprintf("record %s of %s", count(number), t.ProducerName(t.Records[id].Producer))
+	return fmt.Sprintf("record %s of %s", formatCount(number), t.ProducerName(t.Records[id].Producer))
 }
 
-// count writes a whole number.
-func count[N int | int32 | int64](n N) string { return result.Number(float64(n)) }
+// formatCount formats an integer for display.
+func formatCount[N int | int32 | int64](n N) string { return result.FormatNumber(float64(n)) }
 
-// many writes so many things.
-func many[N int | int32 | int64](n N, thing string) string {
+// pluralize formats a count followed by a noun, as in "1 record" or "3 records".
+func pluralize[N int | int32 | int64](n N, noun string) string {
 	if n == 1 {
-		return "1 " + thing
+		return "1 " + noun
 	}
-	return count(n) + " " + thing + "s"
+	return formatCount(n) + " " + noun + "s"
 }
 
-// among begins to say what happened to a record and to n in all.
-func among[N int | int64](n N) string {
+// describeFirstOf returns the start of a clause that presents a record as the first, or the only
+// one, of n records with the same outcome.
+func describeFirstOf[N int | int64](n N) string {
 	if n == 1 {
 		return "the only one that was"
 	}
-	return "the first of " + many(n, "record") + " that were"
+	return "the first of " + pluralize(n, "record") + " that were"
 }
 
-// span writes a duration.
-func span(d time.Duration) string { return result.Quantity(d.Seconds(), "s") }
+// formatDuration formats a duration in a suitable unit.
+func formatDuration(d time.Duration) string { return result.FormatQuantity(d.Seconds(), "s") }
 
-// clock writes an instant of the scenario: in seconds, to the microsecond, or as a clock does
-// that starts at 0.
-func (t *Telling) clock(at time.Duration) string {
-	if t.ByClock {
+// formatTimestamp formats the time of a step, as hh:mm:ss if UsesClockTime is set and otherwise in
+// seconds with microsecond precision.
+func (t *Explanation) formatTimestamp(at time.Duration) string {
+	if t.UsesClockTime {
 		s := int(at.Seconds())
 		return fmt.Sprintf("%02d:%02d:%02d", s/3600, s/60%60, s%60)
 	}
 	return fmt.Sprintf("%.6f s", at.Seconds())
 }
 
-// seconds writes an instant within a sentence, to the millisecond.
-func seconds(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
+// formatSeconds formats a time for use in a sentence, in seconds with millisecond precision.
+func formatSeconds(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }

@@ -10,9 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// Both models show the lag of a long fetch wait and name it, but not for a group that is too slow.
-func TestFetchWaitIsNamed(t *testing.T) {
-	effort.Slow(t)
+// Both models show the lag from a long fetch wait and report that cause, except for a group that is
+// too slow anyway.
+func TestLongFetchWaitIsReportedAsCauseOfLag(t *testing.T) {
+	effort.SkipIfShort(t)
 	const scenario = `scenario: long-fetch-wait
 duration: 3 min
 replications: 1
@@ -21,23 +22,23 @@ topics: [{name: events, partitions: 12, replication_factor: 3}]
 producers: [{name: app, topic: events, rate: 100/s, record_size: 1 KB}]
 consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s}, config: {fetch.min.bytes: 20000000, fetch.max.wait.ms: 15000}}]
 `
-	for processing, named := range map[string]bool{"0.5 ms": true, "40 ms": false} {
+	for processing, wantFetchWait := range map[string]bool{"0.5 ms": true, "40 ms": false} {
 		spec := mustParse(t, fmt.Sprintf(scenario, processing))
 		set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: "flow"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		followed, _, err := models.Follow(t.Context(), spec, models.Options{}, 0)
+		events, _, err := models.RecordEvents(t.Context(), spec, models.Options{}, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for model, why := range map[string]string{"flow": withoutReplay(t, set, spec, explain.Lag).Why, "batch": explain.Cause(followed, explain.Lag).Why} {
-			if strings.Contains(why, "fetch.max.wait.ms") != named {
+		for model, why := range map[string]string{"flow": diagnoseWithoutReplay(t, set, spec, explain.MetricLag).RootCause, "batch": explain.Cause(events, explain.MetricLag).Why} {
+			if strings.Contains(why, "fetch.max.wait.ms") != wantFetchWait {
 				t.Errorf("%s model, %s per record: %s", model, processing, why)
 			}
 		}
-		// One wait, within a fifth: lag is sampled, and a response takes time to process.
-		if lag, _ := set.Metric(explain.Lag); named && (lag.Column("max")[0] < 12 || lag.Column("max")[0] > 18) {
+		// Expect one fetch wait, within 20 %: lag is sampled, and a response takes time to process.
+		if lag, _ := set.Metric(explain.MetricLag); wantFetchWait && (lag.Column("max")[0] < 12 || lag.Column("max")[0] > 18) {
 			t.Errorf("the flow model's lag is %v s, want about 15", lag.Column("max"))
 		}
 	}

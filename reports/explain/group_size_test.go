@@ -10,12 +10,12 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-func TestSuggestedCountsAreTheSmallestForTheirPartitions(t *testing.T) {
+func TestSuggestedGroupSizesAreMinimal(t *testing.T) {
 	t.Parallel()
 	const pods = "concurrency: 5, "
 	for _, c := range []struct {
 		name        string
-		rate        int // records/s; a consumer handles 1,000
+		rate        int // records/s; one consumer handles 1,000 records/s
 		group, path string
 		want        []string
 	}{
@@ -39,9 +39,9 @@ producers: [{name: p, topic: a, rate: %d/s, record_size: 100 B}]
 consumers: [{group: g, processing: {time: 1 ms}, %s}]
 `, c.rate, c.group))
 			var got []string
-			for _, cure := range explain.Usual(spec, explain.Lag, &spec.Groups[0]) {
-				if len(cure.Set) > 0 && cure.Set[0].Path == "consumers.g."+c.path {
-					got = append(got, cure.Set[0].Value)
+			for _, fix := range explain.CommonFixes(spec, explain.MetricLag, &spec.Groups[0]) {
+				if len(fix.Overrides) > 0 && fix.Overrides[0].Path == "consumers.g."+c.path {
+					got = append(got, fix.Overrides[0].Value)
 				}
 			}
 			if !slices.Equal(got, c.want) {
@@ -52,16 +52,16 @@ consumers: [{group: g, processing: {time: 1 ms}, %s}]
 }
 
 func TestUnevenAssignmentIsExplainedWithItsRates(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	for members, want := range map[string]string{
 		"14": "the 36 partitions are also assigned unevenly, so a consumer with 3 of them gets 33.3/s and handles 20/s",
 		"28": "a consumer with 2 of them gets 22.2/s and handles 20/s, although the whole group gets 400/s and could handle 560/s",
 	} {
-		for plane, duration := range map[string]string{"batch": "2 min", "flow": "1 h"} {
-			t.Run(members+"/"+plane, func(t *testing.T) {
+		for model, duration := range map[string]string{"batch": "2 min", "flow": "1 h"} {
+			t.Run(members+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				spec, set := runCase(t, "uneven", plane, "consumers.g.members="+members, "duration="+duration)
-				if why := diagnose(t, set, spec, explain.Lag).Why; !strings.Contains(why, want) {
+				spec, set := runCase(t, "uneven", model, "consumers.g.members="+members, "duration="+duration)
+				if why := diagnose(t, set, spec, explain.MetricLag).RootCause; !strings.Contains(why, want) {
 					t.Errorf("the cause is %q, want one with %q", why, want)
 				}
 			})

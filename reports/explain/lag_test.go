@@ -12,9 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Lag has a reason: which group, and what kept it from reading or from being as fast as what came.
-func TestLagHasItsReason(t *testing.T) {
-	effort.Slow(t)
+// The diagnosis of a lag names the group and what kept it from reading or from keeping up.
+func TestLagDiagnosisNamesRootCause(t *testing.T) {
+	effort.SkipIfShort(t)
 	for name, want := range map[string]string{
 		"uneven-partitions":      "has 2 of 6 partitions, others have 1",
 		"hot-partition-keyed":    "times as many records as the mean partition, too many for one member",
@@ -23,7 +23,7 @@ func TestLagHasItsReason(t *testing.T) {
 		"netflix-incident-cured": "had fewer replicas in sync than min.insync.replicas for",
 		"never-woken":            "readers had no member for 300 s",
 		"poison-record":          "fails each time it is processed",
-		// Days
+		// The remaining scenarios use the flow model.
 		"emptied-at-once":            "readers had 0 members when it fell behind at 30.",
 		"one-hot-partition":          "of the records to one hot partition",
 		"stuck-below-the-partitions": "KEDA kept readers at 22 members for 24 partitions",
@@ -34,7 +34,7 @@ func TestLagHasItsReason(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if long := []string{"one-hot-partition", "more-members-less-work", "netflix-incident-cured", "burst-at-the-trough"}; slices.Contains(long, name) {
-				effort.Long(t, "the other scenarios")
+				effort.SkipUnlessLong(t, "the other scenarios")
 			}
 			shipped, _ := scenarios.ByName(name)
 			spec, problems := scenarios.Parse(name, shipped.Source, []scenario.Override{{Path: "runs", Value: "1"}})
@@ -45,9 +45,9 @@ func TestLagHasItsReason(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			cause := diagnose(t, set, spec, explain.Lag)
-			if !strings.Contains(cause.Why, want) {
-				t.Errorf("it is told to lag because %s; want %q in it", cause.Why, want)
+			cause := diagnose(t, set, spec, explain.MetricLag)
+			if !strings.Contains(cause.RootCause, want) {
+				t.Errorf("it is told to lag because %s; want %q in it", cause.RootCause, want)
 			}
 		})
 	}

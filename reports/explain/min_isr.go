@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// classMinISR is a partition with fewer in-sync replicas than min.insync.replicas.
+// classMinISR is the class of a partition with fewer in-sync replicas than min.insync.replicas.
 const classMinISR = "too small an ISR"
 
 // isUnreplicated reports whether a topic has no follower that could replace a leader.
@@ -17,16 +17,16 @@ func isUnreplicated(topic *scenario.Topic) bool {
 	return topic != nil && topic.ReplicationFactor == 1
 }
 
-// noSpareReplicaWords explains the outage of a topic that lacks a spare replica.
-func noSpareReplicaWords(topic *scenario.Topic, effect string) string {
+// describeNoSpareReplica explains the outage of a topic that lacks a spare replica.
+func describeNoSpareReplica(topic *scenario.Topic, effect string) string {
 	relation := "equals min.insync.replicas"
-	if least := topic.Config.MinInsyncReplicas; least > topic.ReplicationFactor {
-		relation = fmt.Sprintf("is below min.insync.replicas (%d)", least)
+	if minISR := topic.Config.MinInsyncReplicas; minISR > topic.ReplicationFactor {
+		relation = fmt.Sprintf("is below min.insync.replicas (%d)", minISR)
 	}
 	return fmt.Sprintf("the replication factor of %s (%d) %s, so %s while any replica is out of sync", topic.Name, topic.ReplicationFactor, relation, effect)
 }
 
-// The effects of an ISR below the minimum.
+// Clauses that describe the effects of an ISR that is smaller than min.insync.replicas.
 const (
 	writesRejected = "writes with acks=all are rejected"
 	readsBlocked   = "consumers get no new records"
@@ -40,56 +40,57 @@ func minISRRule() Rule {
 	}
 }
 
-// belowMinISR explains failed writes by an ISR below the minimum, if that lasted for much of the longest stall.
-func (e *evidence) belowMinISR(metric string) *Telling {
+// explainBelowMinISR attributes failed writes to an ISR below min.insync.replicas if that lasted
+// for at least a quarter of the longest stall. It returns nil otherwise.
+func (e *runEvidence) explainBelowMinISR(metric string) *Explanation {
 	topic := e.worstTopic(metric)
-	if topic == nil || metric == eventlog.LostUnconfirmed.Metric() || !e.waitsForReplicas(topic) {
+	if topic == nil || metric == eventlog.LostUnconfirmed.Metric() || !e.hasAcksAllProducer(topic) {
 		return nil
 	}
-	stall := e.duration(e.ofTopic(Stall, topic))
-	if stall < WorthTelling || 4*e.timeBelowMinISR(topic) < stall {
+	stall := e.metricDuration(e.topicMetricName(MetricStall, topic))
+	if stall < MinReportedDelay || 4*e.timeBelowMinISR(topic) < stall {
 		return nil
 	}
 	return e.blameMinISR(metric, topic, writesRejected)
 }
 
-// waitsForReplicas reports whether any client writes to a topic with acks=all.
-func (e *evidence) waitsForReplicas(topic *scenario.Topic) bool {
-	is := func(t int) bool { return &e.spec.Topics[t] == topic }
+// hasAcksAllProducer reports whether any client writes to a topic with acks=all.
+func (e *runEvidence) hasAcksAllProducer(topic *scenario.Topic) bool {
+	isTopic := func(t int) bool { return &e.spec.Topics[t] == topic }
 	return slices.ContainsFunc(e.spec.Producers, func(p scenario.Producer) bool {
-		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.Writes(), is)
+		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.TopicIndexes(), isTopic)
 	}) || slices.ContainsFunc(e.spec.Groups, func(g scenario.Group) bool {
-		return g.Writer != nil && g.Forward != nil && g.Writer.Config.Acks == scenario.AcksAll && is(*g.Forward)
+		return g.Writer != nil && g.Forward != nil && g.Writer.Config.Acks == scenario.AcksAll && isTopic(*g.Forward)
 	})
 }
 
 // timeBelowMinISR estimates for how long an affected partition of a topic had a leader but too few in-sync
 // replicas. It is 0 if the partitions were mostly without a leader.
-func (e *evidence) timeBelowMinISR(topic *scenario.Topic) time.Duration {
-	below, leaderless := e.value(e.ofTopic("under_min_isr.time", topic)), e.value(e.ofTopic("leaderless.time", topic))
+func (e *runEvidence) timeBelowMinISR(topic *scenario.Topic) time.Duration {
+	below, leaderless := e.metricValue(e.topicMetricName("under_min_isr.time", topic)), e.metricValue(e.topicMetricName("leaderless.time", topic))
 	if below <= 2*leaderless && !topic.LacksSpareReplica() || below <= 1.1*leaderless {
 		return 0
 	}
 	// A partition falls below the minimum after this many of its replicas have left the ISR.
 	shrinksEach := float64(topic.ReplicationFactor - topic.EffectiveMinISR() + 1)
-	affected := min(float64(topic.Partitions), e.value(e.ofTopic("isr.shrinks", topic))/shrinksEach)
-	return fromSeconds(below / max(1, affected))
+	affected := min(float64(topic.Partitions), e.metricValue(e.topicMetricName("isr.shrinks", topic))/shrinksEach)
+	return secondsToDuration(below / max(1, affected))
 }
 
-// blameMinISR explains a metric by a topic's ISRs being below the minimum.
-func (e *evidence) blameMinISR(metric string, topic *scenario.Topic, effect string) *Telling {
-	t := &teller{Story: &eventlog.Story{Spec: e.spec}, told: Telling{Title: e.title(metric), Class: classMinISR, Rules: []Rule{minISRRule()}}}
+// blameMinISR attributes a metric to a topic whose ISRs were smaller than min.insync.replicas.
+func (e *runEvidence) blameMinISR(metric string, topic *scenario.Topic, effect string) *Explanation {
+	t := &explainer{Log: &eventlog.Log{Spec: e.spec}, explanation: Explanation{Title: e.title(metric), Class: classMinISR, Rules: []Rule{minISRRule()}}}
 	if topic.LacksSpareReplica() {
-		t.told.Why = noSpareReplicaWords(topic, effect)
+		t.explanation.RootCause = describeNoSpareReplica(topic, effect)
 	} else {
-		t.told.Why = fmt.Sprintf("several replicas of %s were down at once, and %s with fewer than min.insync.replicas (%d) in sync", topic.Name, effect, topic.EffectiveMinISR())
+		t.explanation.RootCause = fmt.Sprintf("several replicas of %s were down at once, and %s with fewer than min.insync.replicas (%d) in sync", topic.Name, effect, topic.EffectiveMinISR())
 	}
 	for _, f := range e.brokerFaults() {
 		if f.Process == nil && f.Target.Cluster == topic.Cluster {
-			t.around(f.At, "%s", faultWords(e.spec, f))
+			t.addContextStep(f.At, "%s", describeFault(e.spec, f))
 		}
 	}
-	t.cureReplica(topic)
-	t.order()
-	return &t.told
+	t.suggestExtraReplica(topic)
+	t.sortAndTrimSteps()
+	return &t.explanation
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestMirrorsLagHasItsReason: what kept a group from writing what it has read.
-func TestMirrorsLagHasItsReason(t *testing.T) {
+// The diagnosis of a forwarding group's lag names what kept it from writing the records that it had
+// read.
+func TestForwardingGroupLagNamesRootCause(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: mirror
 duration: 40 s
@@ -32,11 +33,11 @@ consumers: [{group: g, topics: [source], members: 1, processing: {time: 0.1 ms},
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		told, _, err := models.Follow(t.Context(), spec, models.Options{Plane: "batch"}, 0)
+		events, _, err := models.RecordEvents(t.Context(), spec, models.Options{Plane: "batch"}, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if cause := explain.Cause(told, explain.Lag); cause == nil || !strings.Contains(cause.Why, c.want) {
+		if cause := explain.Cause(events, explain.MetricLag); cause == nil || !strings.Contains(cause.Why, c.want) {
 			t.Errorf("%s: %s is told to lag by %+v, want %q", c.path, c.value, cause, c.want)
 		}
 	}

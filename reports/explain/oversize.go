@@ -8,12 +8,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// refusedForSize is the batch that a broker found too large when a batch was given up:
-// that batch itself, or with franz-go one before it in the partition; else nil.
-func (t *teller) refusedForSize(batch int32, at time.Duration) *eventlog.Batch {
+// findOversizedBatch returns the batch whose rejection with MESSAGE_TOO_LARGE made a batch fail at
+// the given time: the batch itself or, with franz-go, an earlier one for the same partition. It
+// returns nil if there is none.
+func (t *explainer) findOversizedBatch(batch int32, at time.Duration) *eventlog.Batch {
 	b := &t.Batches[batch]
-	for i := range t.Answers {
-		a := &t.Answers[i]
+	for i := range t.ProduceResponses {
+		a := &t.ProduceResponses[i]
 		if other := &t.Batches[a.Batch]; a.At == at && a.Error == "MESSAGE_TOO_LARGE" && other.Producer == b.Producer && other.Partition == b.Partition {
 			return other
 		}
@@ -21,23 +22,24 @@ func (t *teller) refusedForSize(batch int32, at time.Duration) *eventlog.Batch {
 	return nil
 }
 
-// tooLargeForTopic tells the rule of a batch that was refused for its size.
-func (t *teller) tooLargeForTopic(at time.Duration, refused *eventlog.Batch, producer *scenario.Producer) {
-	t.told.Class = "too large"
+// explainOversizedBatch adds the step, the rule and the fix for a batch that exceeded
+// max.message.bytes.
+func (t *explainer) explainOversizedBatch(at time.Duration, rejected *eventlog.Batch, producer *scenario.Producer) {
+	t.explanation.Class = "too large"
 	topic := &t.Spec.Topics[producer.Topic]
-	size := fmt.Sprintf("%s bytes, and topic %s takes %s", count(int64(refused.Bytes)), topic.Name, count(int64(topic.Config.MaxMessageBytes)))
+	size := fmt.Sprintf("%s bytes, and topic %s takes %s", formatCount(int64(rejected.Bytes)), topic.Name, formatCount(int64(topic.Config.MaxMessageBytes)))
 	largest := producer.Config.BatchSize
 	if producer.Client == scenario.FranzGo {
-		t.step(at, "given up: a batch for the partition has %s", size)
-		t.rule("A broker refuses a batch that is larger than max.message.bytes after compression. franz-go does not split it: it fails all that it has buffered for the partition.",
+		t.addStep(at, "given up: a batch for the partition has %s", size)
+		t.addRule("A broker refuses a batch that is larger than max.message.bytes after compression. franz-go does not split it: it fails all that it has buffered for the partition.",
 			"storage/.../log/UnifiedLog.java, analyzeAndValidateRecords; pkg/kgo/sink.go of franz-go, finishBatch")
 	} else {
 		largest = max(largest, producer.Config.MaxRequestSize)
-		t.step(at, "given up: its batch has %s", size)
-		t.rule("A broker refuses a batch that is larger than max.message.bytes after compression. The client splits one of several records; one of a single record fails.",
+		t.addStep(at, "given up: its batch has %s", size)
+		t.addRule("A broker refuses a batch that is larger than max.message.bytes after compression. The client splits one of several records; one of a single record fails.",
 			"storage/.../log/UnifiedLog.java, analyzeAndValidateRecords; clients/.../producer/internals/Sender.java, completeBatch")
 	}
-	t.cure(fmt.Sprintf("max.message.bytes of topic %s as large as what the client sends: %s", topic.Name, count(int64(largest))),
+	t.addFix(fmt.Sprintf("max.message.bytes of topic %s as large as what the client sends: %s", topic.Name, formatCount(int64(largest))),
 		"brokers, followers and readers hold batches of that size in memory, and others wait behind them",
-		scenario.Override{Path: "topics." + topic.Name + ".config.max.message.bytes", Value: settingValue(int64(largest))})
+		scenario.Override{Path: "topics." + topic.Name + ".config.max.message.bytes", Value: formatSettingValue(int64(largest))})
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// handed is the poll in which a member was handed a record that it has processed.
-func (t *teller) handed(read *eventlog.Read) *eventlog.Poll {
+// findPollOf returns the poll that delivered a processed record to its consumer, or nil.
+func (t *explainer) findPollOf(read *eventlog.ProcessedRecord) *eventlog.Poll {
 	var poll *eventlog.Poll
 	for i := range t.Polls {
 		if x := &t.Polls[i]; x.Member == read.Member && x.Partition == read.Partition && x.At <= read.At && read.Offset >= x.From && read.Offset < x.To {
@@ -19,8 +19,8 @@ func (t *teller) handed(read *eventlog.Read) *eventlog.Poll {
 	return poll
 }
 
-// tookFor is how long an application worked on a poll.
-func (t *teller) tookFor(poll *eventlog.Poll) time.Duration {
+// pollDuration returns how long the application took to process the records of a poll.
+func (t *explainer) pollDuration(poll *eventlog.Poll) time.Duration {
 	for i := range t.PollEnds {
 		if e := &t.PollEnds[i]; e.Member == poll.Member && e.At > poll.At {
 			return e.At - poll.At
@@ -29,42 +29,42 @@ func (t *teller) tookFor(poll *eventlog.Poll) time.Duration {
 	return t.End - poll.At
 }
 
-// overdue is the poll after which a member's application had not polled again within
-// max.poll.interval.ms, so that a record was processed once more: the one that it was handed
-// in, or one soon after, before its offset was committed. Else it is nil.
-func (t *teller) overdue(read, again *eventlog.Read, c *scenario.ConsumerConfig) *eventlog.Poll {
-	first := t.handed(read)
+// findOverduePoll returns the poll whose processing exceeded max.poll.interval.ms and caused a
+// record to be processed twice, or nil. It is the poll that delivered the record, or a later one
+// before the record's offset was committed.
+func (t *explainer) findOverduePoll(read, reread *eventlog.ProcessedRecord, c *scenario.ConsumerConfig) *eventlog.Poll {
+	first := t.findPollOf(read)
 	if first == nil || c.MaxPollInterval == scenario.Forever {
 		return nil
 	}
 	for i := range t.Polls {
-		if x := &t.Polls[i]; x.Member == read.Member && x.At >= first.At && x.At+c.MaxPollInterval < again.At && t.tookFor(x) > c.MaxPollInterval {
+		if x := &t.Polls[i]; x.Member == read.Member && x.At >= first.At && x.At+c.MaxPollInterval < reread.At && t.pollDuration(x) > c.MaxPollInterval {
 			return x
 		}
 	}
 	return nil
 }
 
-// polledTooLate tells the rule of a poll that was overdue, and what keeps one in time.
-func (t *teller) polledTooLate(poll *eventlog.Poll, spec *scenario.Group) {
-	took := t.tookFor(poll)
-	n := t.polledAt(poll)
+// blameOverduePoll adds the rule and the fixes for a poll that exceeded max.poll.interval.ms.
+func (t *explainer) blameOverduePoll(poll *eventlog.Poll, spec *scenario.Group) {
+	took := t.pollDuration(poll)
+	n := t.polledRecordCount(poll)
 	limit := spec.Config.MaxPollInterval
-	t.rule("A consumer that does not poll again within max.poll.interval.ms ("+span(limit)+") leaves its group, however regular its heartbeats are. "+
+	t.addRule("A consumer that does not poll again within max.poll.interval.ms ("+formatDuration(limit)+") leaves its group, however regular its heartbeats are. "+
 		"Its partitions go to others, its commit is refused, and what it has processed is delivered once more.",
 		"clients/.../consumer/internals/AbstractCoordinator.java, HeartbeatThread")
-	const room = 2 // processing times vary
-	t.cure(fmt.Sprintf("a longer max.poll.interval.ms than %s: this poll of %s took %s", span(limit), many(n, "record"), span(took)),
+	const safetyFactor = 2 // processing times vary
+	t.addFix(fmt.Sprintf("a longer max.poll.interval.ms than %s: this poll of %s took %s", formatDuration(limit), pluralize(n, "record"), formatDuration(took)),
 		"a member that hangs keeps its partitions for as long, and a rebalance waits for a busy one for as long",
-		groupSetting(spec, "max.poll.interval.ms", (room*took).Round(time.Second)))
-	if fit := int64(float64(n) * limit.Seconds() / took.Seconds() / room); fit > 0 {
-		t.cure(fmt.Sprintf("a smaller max.poll.records than %s: fewer are done in time", count(n)), "more polls and commits for as many records",
+		groupSetting(spec, "max.poll.interval.ms", (safetyFactor*took).Round(time.Second)))
+	if fit := int64(float64(n) * limit.Seconds() / took.Seconds() / safetyFactor); fit > 0 {
+		t.addFix(fmt.Sprintf("a smaller max.poll.records than %s: fewer are done in time", formatCount(n)), "more polls and commits for as many records",
 			groupSetting(spec, "max.poll.records", fit))
 	}
 }
 
-// polledAt is how many records a member was handed at once, of all partitions.
-func (t *teller) polledAt(poll *eventlog.Poll) int64 {
+// polledRecordCount returns how many records a poll returned, over all partitions.
+func (t *explainer) polledRecordCount(poll *eventlog.Poll) int64 {
 	n := int64(0)
 	for i := range t.Polls {
 		if x := &t.Polls[i]; x.Member == poll.Member && x.At == poll.At {

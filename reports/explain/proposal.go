@@ -9,59 +9,60 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Affected names the producers, topics and groups in which a problem occurs, the worst first.
-type Affected struct{ Producers, Topics, Groups []string }
+// AffectedResources names the producers, topics and groups in which a problem occurs, the worst first.
+type AffectedResources struct{ Producers, Topics, Groups []string }
 
 // A Proposal is an untested change, extended to every producer, topic or group that has the same problem
 // and a setting that the change would improve.
 type Proposal struct {
-	// Parts are the flags for each producer, topic or group. The change was written for the first one.
-	// A change of the cluster has a single part without a name.
-	Parts []Part
+	// Parts holds the flags for each producer, topic or group. The fix was originally suggested for
+	// the first one. A cluster-wide change has a single part without a name.
+	Parts []ProposalPart
 	// IsGuess is true for a change that often helps, but that the diagnosis did not suggest.
 	IsGuess bool
 
-	cure result.Cure // for the first part alone
-	noun string      // "producer", "topic" or "group"
-	// hasSeveral is true if the scenario has more than one of them, so that a description needs names.
-	hasSeveral bool
-	// others are the further topics that the flags of the first part change.
-	others []string
+	fix          result.Fix // the original fix, which covers only the first part
+	resourceKind string     // "producer", "topic" or "group"
+	// needsNames is true if the scenario has several resources of this kind, so that a description
+	// must name them.
+	needsNames bool
+	// otherTopics lists the additional topics that the flags of the first part change.
+	otherTopics []string
 }
 
-// A Part is the share of a Proposal that concerns one producer, topic or group.
-type Part struct {
-	Name string
-	Set  []string // PATH=VALUE
+// A ProposalPart holds the flags of a Proposal for one producer, topic or group.
+type ProposalPart struct {
+	Name  string
+	Flags []string // each in the form PATH=VALUE
 }
 
-// Proposals returns the changes that a diagnosis suggested, followed by those that often reduce the metric.
-func Proposals(spec *scenario.Spec, metric string, diagnosed []result.Cure, affected Affected) []Proposal {
-	e := newExtender(spec, metric, affected)
+// ProposeFixes returns the changes that a diagnosis suggested, followed by those that often reduce the metric.
+func ProposeFixes(spec *scenario.Spec, metric string, diagnosed []result.Fix, affected AffectedResources) []Proposal {
+	e := newFixExtender(spec, metric, affected)
 	var all []Proposal
 	covered := map[string]bool{} // paths for which no guess is needed
-	for _, cure := range diagnosed {
-		if len(cure.Set) == 0 {
+	for _, fix := range diagnosed {
+		if len(fix.Overrides) == 0 {
 			continue
 		}
-		p := e.extend(cure)
+		p := e.extend(fix)
 		for _, part := range p.Parts {
-			covered[PathOf(part.Set[0])] = true
+			covered[FlagPath(part.Flags[0])] = true
 		}
 		all = append(all, p)
 	}
 	var worst *scenario.Group
-	if metric == Lag && len(affected.Groups) > 0 {
+	if metric == MetricLag && len(affected.Groups) > 0 {
 		worst = e.groups[affected.Groups[0]]
 	}
-	for _, cure := range AsCures(Usual(spec, metric, worst)) {
-		if len(cure.Set) == 0 || covered[PathOf(cure.Set[0])] || e.isForUnaffected(cure) {
+	for _, fix := range ToResultFixes(CommonFixes(spec, metric, worst)) {
+		if len(fix.Overrides) == 0 || covered[FlagPath(fix.Overrides[0])] || e.targetsUnaffected(fix) {
 			continue
 		}
-		p := e.extend(cure)
+		p := e.extend(fix)
 		p.IsGuess = true
 		for _, part := range p.Parts[1:] {
-			covered[PathOf(part.Set[0])] = true
+			covered[FlagPath(part.Flags[0])] = true
 		}
 		all = append(all, p)
 	}
@@ -69,59 +70,59 @@ func Proposals(spec *scenario.Spec, metric string, diagnosed []result.Cure, affe
 }
 
 // IsForGroups reports whether the parts are consumer groups.
-func (p *Proposal) IsForGroups() bool { return p.noun == groupNoun }
+func (p *Proposal) IsForGroups() bool { return p.resourceKind == groupNoun }
 
-// Cure returns the flags of all parts, with a description that names them.
-func (p *Proposal) Cure() result.Cure {
-	cure := p.cure
+// MergedFix returns one fix with the flags of all parts and a description that names them.
+func (p *Proposal) MergedFix() result.Fix {
+	fix := p.fix
 	var names, flags []string
 	for _, part := range p.Parts {
-		names, flags = append(names, part.Name), append(flags, part.Set...)
+		names, flags = append(names, part.Name), append(flags, part.Flags...)
 	}
-	for _, name := range p.others {
+	for _, name := range p.otherTopics {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
-	cure.Set = MergeFlags(flags)
-	headline := cure.Headline()
-	explanation := strings.TrimPrefix(cure.Setting, headline)
-	if p.hasSeveral {
+	fix.Overrides = MergeFlags(flags)
+	headline := fix.Headline()
+	explanation := strings.TrimPrefix(fix.Setting, headline)
+	if p.needsNames {
 		words := strings.FieldsFunc(headline, func(r rune) bool { return r == ' ' || r == ',' })
-		switch start, endsWithName := strings.CutSuffix(headline, p.noun+" "+names[0]); {
+		switch start, endsWithName := strings.CutSuffix(headline, p.resourceKind+" "+names[0]); {
 		case endsWithName:
-			headline = start + p.named(names)
+			headline = start + p.formatNames(names)
 		case !slices.Contains(words, names[0]):
-			headline += ", for " + p.named(names)
+			headline += ", for " + p.formatNames(names)
 		case len(names) > 1:
-			headline += ", and likewise for " + p.named(names[1:])
+			headline += ", and likewise for " + p.formatNames(names[1:])
 		}
 	}
-	if topics := replicatedTopics(cure.Set); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.noun == producerNoun {
-		headline += ", with more replicas for " + result.Named(topicNoun, topics)
-		cure.Price += "; each added replica takes the topic's disk space and inbound traffic once more"
+	if topics := replicatedTopics(fix.Overrides); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.resourceKind == producerNoun {
+		headline += ", with more replicas for " + result.FormatNames(topicNoun, topics)
+		fix.Cost += "; each added replica takes the topic's disk space and inbound traffic once more"
 	}
-	cure.Setting = headline + explanation
-	return cure
+	fix.Setting = headline + explanation
+	return fix
 }
 
-func (p *Proposal) named(names []string) string {
-	return result.Named(p.noun, slices.Sorted(slices.Values(names)))
+func (p *Proposal) formatNames(names []string) string {
+	return result.FormatNames(p.resourceKind, slices.Sorted(slices.Values(names)))
 }
 
 // replicatedTopics returns the topics whose replication factor the flags set.
 func replicatedTopics(flags []string) []string {
 	var topics []string
 	for _, flag := range flags {
-		if topic, found := strings.CutSuffix(PathOf(flag), ".replication_factor"); found {
+		if topic, found := strings.CutSuffix(FlagPath(flag), ".replication_factor"); found {
 			topics = append(topics, strings.TrimPrefix(topic, "topics."))
 		}
 	}
 	return topics
 }
 
-// PathOf returns the path of a PATH=VALUE flag.
-func PathOf(flag string) string {
+// FlagPath returns the path of a PATH=VALUE flag.
+func FlagPath(flag string) string {
 	path, _, _ := strings.Cut(flag, "=")
 	return path
 }
@@ -132,26 +133,27 @@ func MergeFlags(flags []string) []string {
 	var merged []string
 	position := map[string]int{}
 	for _, flag := range flags {
-		i, seen := position[PathOf(flag)]
+		i, seen := position[FlagPath(flag)]
 		if !seen {
-			position[PathOf(flag)] = len(merged)
+			position[FlagPath(flag)] = len(merged)
 			merged = append(merged, flag)
 			continue
 		}
-		if numberIn(valueOf(flag)) > numberIn(valueOf(merged[i])) {
+		if parseLeadingNumber(flagValue(flag)) > parseLeadingNumber(flagValue(merged[i])) {
 			merged[i] = flag
 		}
 	}
 	return merged
 }
 
-func valueOf(flag string) string {
+func flagValue(flag string) string {
 	_, value, _ := strings.Cut(flag, "=")
 	return value
 }
 
-// numberIn returns the number that a value starts with, or 0. Cures write all times in milliseconds.
-func numberIn(value string) float64 {
+// parseLeadingNumber returns the number that a value starts with, or 0. Fixes express all durations
+// in milliseconds.
+func parseLeadingNumber(value string) float64 {
 	digits, _, _ := strings.Cut(value, " ")
 	number, err := strconv.ParseFloat(digits, 64)
 	if err != nil {

@@ -19,9 +19,9 @@ producers:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	proposals := Proposals(spec, Stall, AsCures(diskUsageOf(spec, 0).smallerLogs()), Affected{Topics: []string{"orders"}})
+	proposals := ProposeFixes(spec, MetricStall, ToResultFixes(estimateDiskUsage(spec, 0).suggestSmallerRetention()), AffectedResources{Topics: []string{"orders"}})
 	const want = "a retention.bytes that fits the disks, with a smaller segment.bytes, for topics clicks and orders"
-	if got := proposals[0].Cure(); got.Setting != want {
-		t.Errorf("the flags %v are described as %q, want %q", got.Set, got.Setting, want)
+	if got := proposals[0].MergedFix(); got.Setting != want {
+		t.Errorf("the flags %v are described as %q, want %q", got.Overrides, got.Setting, want)
 	}
 }

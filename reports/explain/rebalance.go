@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// cooperativeGap is why a cooperative rebalance causes duplicates and an eager one does not.
-const cooperativeGap = "cooperative consumers keep processing during a rebalance, after their last commit"
+// cooperativeDuplicatesCause describes why a cooperative rebalance causes duplicates and an eager
+// one does not.
+const cooperativeDuplicatesCause = "cooperative consumers keep processing during a rebalance, after their last commit"
 
 func cooperativeRule() Rule {
 	return Rule{
@@ -19,50 +20,52 @@ func cooperativeRule() Rule {
 	}
 }
 
-// eagerRebalancing makes a cooperative group stop processing while its partitions move.
-func eagerRebalancing(s *scene) []Cure {
-	return []Cure{{
-		Setting: "eager rebalancing for " + s.group.Name + ": consumers commit and stop before their partitions move",
-		Price:   "all partitions pause during each rebalance", Set: s.inGroup("protocol", "eager"),
+// suggestEagerRebalancing suggests the eager protocol, which stops processing while partitions
+// move, or committing when partitions are revoked.
+func suggestEagerRebalancing(s *fixContext) []Fix {
+	return []Fix{{
+		Description: "eager rebalancing for " + s.group.Name + ": consumers commit and stop before their partitions move",
+		TradeOff:    "all partitions pause during each rebalance", Overrides: s.groupOverrides("protocol", "eager"),
 	}, {
-		Setting: "an application that commits its offsets in onPartitionsRevoked",
-		Price:   "a synchronous commit in each rebalance",
+		Description: "an application that commits its offsets in onPartitionsRevoked",
+		TradeOff:    "a synchronous commit in each rebalance",
 	}}
 }
 
-// blameRedelivery says why a partition was read again from an earlier offset, between two reads of one record.
-func (t *teller) blameRedelivery(before, again *eventlog.Read, g *scenario.Group) {
-	name, group := t.Partitions[again.Partition].Name, t.Members[again.Member].Group
-	moved := slices.ContainsFunc(t.Ownerships, func(o eventlog.Ownership) bool {
-		return o.Owns && o.Member == again.Member && o.Partition == again.Partition && o.At > before.At && o.At <= again.At
+// blameRedelivery determines why a partition was read again from an earlier offset between two
+// reads of the same record.
+func (t *explainer) blameRedelivery(firstRead, reread *eventlog.ProcessedRecord, g *scenario.Group) {
+	name, group := t.Partitions[reread.Partition].Name, t.Members[reread.Member].Group
+	moved := slices.ContainsFunc(t.OwnershipChanges, func(o eventlog.OwnershipChange) bool {
+		return o.Owns && o.Member == reread.Member && o.Partition == reread.Partition && o.At > firstRead.At && o.At <= reread.At
 	})
-	const resumed = "which resumed at the last committed offset"
+	const resumedClause = "which resumed at the last committed offset"
 	switch {
-	case t.memberAway(before.Member, before.At, again.At) > 0:
-		t.told.Why = fmt.Sprintf("%s died or was paused before it had committed, and a rebalance gave %s to a consumer %s", t.MemberName(before.Member), name, resumed)
-	case moved || before.Member != again.Member:
-		t.told.Why = fmt.Sprintf("a rebalance of %s reassigned %s to a consumer %s", g.Name, name, resumed)
-		if g.Protocol == scenario.Cooperative && g.Client == scenario.Java && before.Member != again.Member && t.isRebalancing(group, before) {
-			t.told.Why += "; " + cooperativeGap
-			t.told.Rules = append(t.told.Rules, cooperativeRule())
-			t.usual(g, eagerRebalancing)
+	case t.memberDowntime(firstRead.Member, firstRead.At, reread.At) > 0:
+		t.explanation.RootCause = fmt.Sprintf("%s died or was paused before it had committed, and a rebalance gave %s to a consumer %s", t.MemberName(firstRead.Member), name, resumedClause)
+	case moved || firstRead.Member != reread.Member:
+		t.explanation.RootCause = fmt.Sprintf("a rebalance of %s reassigned %s to a consumer %s", g.Name, name, resumedClause)
+		if g.Protocol == scenario.Cooperative && g.Client == scenario.Java && firstRead.Member != reread.Member && t.isRebalancing(group, firstRead) {
+			t.explanation.RootCause += "; " + cooperativeDuplicatesCause
+			t.explanation.Rules = append(t.explanation.Rules, cooperativeRule())
+			t.addCommonFixes(g, suggestEagerRebalancing)
 		}
 	default:
-		t.told.Why = unknownCause(fmt.Sprintf("%s read %s again although it kept the partition", t.MemberName(again.Member), name))
-		for i := range t.Positions {
-			if x := &t.Positions[i]; x.Member == again.Member && x.Partition == again.Partition && x.At > before.At && x.At <= again.At {
-				t.told.Why = fmt.Sprintf("%s went back to offset %s of %s: %s", t.MemberName(x.Member), count(x.Offset), name, positionWords(x.Why))
+		t.explanation.RootCause = formatUnknownCause(fmt.Sprintf("%s read %s again although it kept the partition", t.MemberName(reread.Member), name))
+		for i := range t.PositionChanges {
+			if x := &t.PositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At > firstRead.At && x.At <= reread.At {
+				t.explanation.RootCause = fmt.Sprintf("%s went back to offset %s of %s: %s", t.MemberName(x.Member), formatCount(x.Offset), name, describePositionSource(x.Source))
 			}
 		}
 	}
 }
 
 // isRebalancing reports whether a group was in a rebalance when one of its members processed a record.
-func (t *teller) isRebalancing(group int32, read *eventlog.Read) (is bool) {
+func (t *explainer) isRebalancing(group int32, read *eventlog.ProcessedRecord) (rebalancing bool) {
 	for i := range t.Groups {
 		if s := &t.Groups[i]; s.Group == group && s.At <= read.At {
-			is = s.State != "Stable"
+			rebalancing = s.State != "Stable"
 		}
 	}
-	return is
+	return rebalancing
 }

@@ -10,17 +10,17 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// producerOf is the specification of a record's producer.
-func (t *teller) producerOf(id int32) *scenario.Producer {
-	return &t.Spec.Producers[t.Producers[t.Records[id].Producer].Spec]
+// producerOf returns the specification of a record's producer.
+func (t *explainer) producerOf(id int32) *scenario.Producer {
+	return &t.Spec.Producers[t.Producers[t.Records[id].Producer].SpecIndex]
 }
 
-// mostAttempts is how many attempts to send a batch are told one by one.
-const mostAttempts = 3
+// maxListedAttempts is the number of initial attempts to send a batch that get a step of their own.
+const maxListedAttempts = 3
 
-// attempts tells how a batch was sent, and answered, until an instant, and says how
-// often it was.
-func (t *teller) attempts(batch int32, until time.Duration) int {
+// addSendSteps adds the attempts to send a batch up to the given time, with their failures. It
+// returns the number of attempts.
+func (t *explainer) addSendSteps(batch int32, until time.Duration) int {
 	var sends []eventlog.Send
 	for i := range t.Sends {
 		if s := &t.Sends[i]; s.Batch == batch && s.At <= until {
@@ -29,36 +29,36 @@ func (t *teller) attempts(batch int32, until time.Duration) int {
 	}
 	b := &t.Batches[batch]
 	for i, s := range sends {
-		if i >= mostAttempts && i < len(sends)-1 {
+		if i >= maxListedAttempts && i < len(sends)-1 {
 			continue
 		}
-		what := fmt.Sprintf("sent to broker %d, in a batch of %s for %s", s.Broker+1, many(b.Count, "record"), t.Partitions[b.Partition].Name)
+		text := fmt.Sprintf("sent to broker %d, in a batch of %s for %s", s.Broker+1, pluralize(b.Count, "record"), t.Partitions[b.Partition].Name)
 		if i > 0 {
-			what = fmt.Sprintf("sent again, to broker %d", s.Broker+1)
+			text = fmt.Sprintf("sent again, to broker %d", s.Broker+1)
 		}
-		if i == len(sends)-1 && i > mostAttempts {
-			what += fmt.Sprintf(", the attempt number %d", i+1)
+		if i == len(sends)-1 && i > maxListedAttempts {
+			text += fmt.Sprintf(", the attempt number %d", i+1)
 		}
-		t.step(s.At, "%s", what)
-		if i < mostAttempts || i == len(sends)-1 {
+		t.addStep(s.At, "%s", text)
+		if i < maxListedAttempts || i == len(sends)-1 {
 			next := until
 			if i+1 < len(sends) {
 				next = sends[i+1].At
 			}
-			t.failure(&s, next)
+			t.addSendFailureStep(&s, next)
 		}
 	}
 	return len(sends)
 }
 
-// failure tells why an attempt did not succeed: the answer, or the loss of the
-// connection, that came before the next one.
-func (t *teller) failure(s *eventlog.Send, next time.Duration) {
-	for i := range t.Answers {
-		a := &t.Answers[i]
+// addSendFailureStep adds the error response or disconnect that made an attempt fail before the
+// time next.
+func (t *explainer) addSendFailureStep(s *eventlog.Send, next time.Duration) {
+	for i := range t.ProduceResponses {
+		a := &t.ProduceResponses[i]
 		if a.Batch == s.Batch && a.Broker == s.Broker && a.At > s.At && a.At <= next {
 			if a.Error != "" {
-				t.step(a.At, "broker %d answers %s", a.Broker+1, a.Error)
+				t.addStep(a.At, "broker %d answers %s", a.Broker+1, a.Error)
 			}
 			return
 		}
@@ -68,28 +68,28 @@ func (t *teller) failure(s *eventlog.Send, next time.Duration) {
 		if d.Producer != s.Producer || d.Broker != s.Broker || d.At <= s.At || d.At > next {
 			continue
 		}
-		if d.Silent {
-			c := &t.Spec.Producers[t.Producers[s.Producer].Spec].Config
-			t.step(d.At, "broker %d has not answered for %s, the client's request timeout: it closes the connection", d.Broker+1, span(c.RequestTimeout+c.RequestOverhead))
+		if d.TimedOut {
+			c := &t.Spec.Producers[t.Producers[s.Producer].SpecIndex].Config
+			t.addStep(d.At, "broker %d has not answered for %s, the client's request timeout: it closes the connection", d.Broker+1, formatDuration(c.RequestTimeout+c.RequestOverhead))
 		} else {
-			t.step(d.At, "the connection to broker %d is closed from its side, without an answer", d.Broker+1)
+			t.addStep(d.At, "the connection to broker %d is closed from its side, without an answer", d.Broker+1)
 		}
 		return
 	}
 }
 
-// ended is when and how a batch ended for its producer.
-func (t *teller) ended(batch int32) (eventlog.BatchEnd, bool) {
-	for i := range t.BatchEnds {
-		if t.BatchEnds[i].Batch == batch {
-			return t.BatchEnds[i], true
+// findBatchEnd returns when and how a batch completed in its producer.
+func (t *explainer) findBatchEnd(batch int32) (eventlog.BatchCompletion, bool) {
+	for i := range t.BatchCompletions {
+		if t.BatchCompletions[i].Batch == batch {
+			return t.BatchCompletions[i], true
 		}
 	}
-	return eventlog.BatchEnd{}, false
+	return eventlog.BatchCompletion{}, false
 }
 
-// appends are a batch's appends by leaders.
-func (t *teller) appends(batch int32) []eventlog.Append {
+// appendsOf returns the events in which a leader appended a batch.
+func (t *explainer) appendsOf(batch int32) []eventlog.Append {
 	var out []eventlog.Append
 	for i := range t.Appends {
 		if t.Appends[i].Batch == batch {
@@ -99,130 +99,133 @@ func (t *teller) appends(batch int32) []eventlog.Append {
 	return out
 }
 
-// appended tells of a batch's appends. Index is the record's place in it.
-func (t *teller) appended(appends []eventlog.Append, index int32) {
+// addAppendSteps adds a step for each append of a batch. index is the position of the explained
+// record in the batch.
+func (t *explainer) addAppendSteps(appends []eventlog.Append, index int32) {
 	for i, a := range appends {
 		again := ""
 		if i > 0 {
 			again = " a second time"
 		}
-		t.step(a.At, "appended%s to %s at offset %s by its leader, broker %d (leader epoch %d)", again, t.Partitions[a.Partition].Name,
-			count(a.Base+int64(index)), a.Broker+1, a.Epoch)
+		t.addStep(a.At, "appended%s to %s at offset %s by its leader, broker %d (leader epoch %d)", again, t.Partitions[a.Partition].Name,
+			formatCount(a.BaseOffset+int64(index)), a.Broker+1, a.Epoch)
 	}
 }
 
-// acknowledged tells of a batch's acknowledgement, if there was one.
-func (t *teller) acknowledged(batch int32, acks scenario.Acks) {
-	end, known := t.ended(batch)
-	if !known || end.Why != eventlog.Acked {
+// addAckStep adds the acknowledgement of a batch, if there was one.
+func (t *explainer) addAckStep(batch int32, acks scenario.Acks) {
+	end, ok := t.findBatchEnd(batch)
+	if !ok || end.Outcome != eventlog.Acked {
 		return
 	}
 	switch acks {
 	case scenario.AcksNone:
-		t.step(end.At, "counted as sent, for with acks=0 nobody is asked for an answer")
+		t.addStep(end.At, "counted as sent, for with acks=0 nobody is asked for an answer")
 	case scenario.AcksLeader:
-		t.step(end.At, "acknowledged to the producer: acks=1 asks for no more than the leader's own log")
+		t.addStep(end.At, "acknowledged to the producer: acks=1 asks for no more than the leader's own log")
 	case scenario.AcksAll:
-		t.step(end.At, "acknowledged to the producer: all of the ISR had it (acks=all)")
+		t.addStep(end.At, "acknowledged to the producer: all of the ISR had it (acks=all)")
 	}
 }
 
-// A holding is a broker getting the record into its log, or losing it.
-type holding struct {
-	at     time.Duration
-	broker int32
-	has    bool
-	offset int64
-	why    eventlog.CutKind // of a loss; 0: by retention
+// A batchLocationChange records that a broker added a batch to its log or lost it.
+type batchLocationChange struct {
+	at       time.Duration
+	broker   int32
+	isGain   bool
+	offset   int64
+	lossKind eventlog.TruncationReason // how the batch was lost; 0 means retention
 }
 
-// A custody follows which logs hold a batch.
-type custody struct {
-	*teller
-	partition int32
-	at        [][]int64 // by broker: offsets of its first record
-	out       []holding
+// batchLocations tracks which brokers have a batch in their log.
+type batchLocations struct {
+	*explainer
+	partition       int32
+	offsetsByBroker [][]int64 // base offsets of the batch in each broker's log
+	changes         []batchLocationChange
 }
 
-// holdings are the brokers that held a batch, and how they lost it, in order of time.
-func (t *teller) holdings(batch int32) []holding {
-	c := &custody{teller: t, partition: t.Batches[batch].Partition, at: make([][]int64, t.BrokerCount)}
-	var turns []turn
-	for i := range t.Cuts {
-		if cut := &t.Cuts[i]; cut.Partition == c.partition {
-			turns = append(turns, turn{cut.At, func() { c.lose(cut.At, cut.Broker, cut.From, cut.To, cut.Why) }})
+// trackBatchLocations returns, in chronological order, every event in which a broker gained or lost
+// a batch.
+func (t *explainer) trackBatchLocations(batch int32) []batchLocationChange {
+	c := &batchLocations{explainer: t, partition: t.Batches[batch].Partition, offsetsByBroker: make([][]int64, t.BrokerCount)}
+	var updates []timedUpdate
+	for i := range t.Truncations {
+		if cut := &t.Truncations[i]; cut.Partition == c.partition {
+			updates = append(updates, timedUpdate{cut.At, func() { c.recordLoss(cut.At, cut.Broker, cut.From, cut.To, cut.Reason) }})
 		}
 	}
 	for i := range t.Appends {
 		if a := &t.Appends[i]; a.Batch == batch {
-			turns = append(turns, turn{a.At, func() { c.gain(a.At, a.Broker, a.Base) }})
+			updates = append(updates, timedUpdate{a.At, func() { c.recordGain(a.At, a.Broker, a.BaseOffset) }})
 		}
 	}
-	for i := range t.Copies {
-		if k := &t.Copies[i]; k.Partition == c.partition {
-			turns = append(turns, turn{k.At, func() { c.copied(k) }})
+	for i := range t.FollowerAppends {
+		if k := &t.FollowerAppends[i]; k.Partition == c.partition {
+			updates = append(updates, timedUpdate{k.At, func() { c.recordReplication(k) }})
 		}
 	}
-	for i := range t.Removals {
-		if r := &t.Removals[i]; r.Partition == c.partition {
-			turns = append(turns, turn{r.At, func() { c.lose(r.At, r.Broker, r.From, r.To, 0) }})
+	for i := range t.RetentionDeletions {
+		if r := &t.RetentionDeletions[i]; r.Partition == c.partition {
+			updates = append(updates, timedUpdate{r.At, func() { c.recordLoss(r.At, r.Broker, r.From, r.To, 0) }})
 		}
 	}
-	slices.SortStableFunc(turns, func(a, b turn) int { return cmp.Compare(a.at, b.at) })
-	for _, x := range turns {
-		x.take()
+	slices.SortStableFunc(updates, func(a, b timedUpdate) int { return cmp.Compare(a.at, b.at) })
+	for _, x := range updates {
+		x.apply()
 	}
-	return c.out
+	return c.changes
 }
 
-// A turn is something that changes who holds a batch.
-type turn struct {
-	at   time.Duration
-	take func()
+// A timedUpdate applies one event to batchLocations. Updates are sorted by time before they are
+// applied.
+type timedUpdate struct {
+	at    time.Duration
+	apply func()
 }
 
-func (c *custody) gain(at time.Duration, broker int32, offset int64) {
-	if slices.Contains(c.at[broker], offset) {
+func (c *batchLocations) recordGain(at time.Duration, broker int32, offset int64) {
+	if slices.Contains(c.offsetsByBroker[broker], offset) {
 		return
 	}
-	c.at[broker] = append(c.at[broker], offset)
-	c.out = append(c.out, holding{at: at, broker: broker, has: true, offset: offset})
+	c.offsetsByBroker[broker] = append(c.offsetsByBroker[broker], offset)
+	c.changes = append(c.changes, batchLocationChange{at: at, broker: broker, isGain: true, offset: offset})
 }
 
-func (c *custody) copied(k *eventlog.Copy) {
+func (c *batchLocations) recordReplication(k *eventlog.FollowerAppend) {
 	if k.Leader < 0 {
 		return
 	}
-	for _, offset := range c.at[k.Leader] {
-		if offset >= k.Base && offset < k.End {
-			c.gain(k.At, k.Broker, offset)
+	for _, offset := range c.offsetsByBroker[k.Leader] {
+		if offset >= k.BaseOffset && offset < k.EndOffset {
+			c.recordGain(k.At, k.Broker, offset)
 		}
 	}
 }
 
-func (c *custody) lose(at time.Duration, broker int32, from, to int64, why eventlog.CutKind) {
-	kept := c.at[broker][:0]
-	for _, offset := range c.at[broker] {
+func (c *batchLocations) recordLoss(at time.Duration, broker int32, from, to int64, kind eventlog.TruncationReason) {
+	kept := c.offsetsByBroker[broker][:0]
+	for _, offset := range c.offsetsByBroker[broker] {
 		if offset >= from && offset < to {
-			c.out = append(c.out, holding{at, broker, false, offset, why})
+			c.changes = append(c.changes, batchLocationChange{at, broker, false, offset, kind})
 			continue
 		}
 		kept = append(kept, offset)
 	}
-	c.at[broker] = kept
+	c.offsetsByBroker[broker] = kept
 }
 
-// heldBy says whether a broker held the batch at an instant.
-func heldBy(all []holding, broker int32, at time.Duration) bool {
+// brokerHadBatch reports whether a broker had the tracked batch in its log at the given time.
+func brokerHadBatch(changes []batchLocationChange, broker int32, at time.Duration) bool {
 	n := 0
-	for _, h := range all {
+	for _, h := range changes {
 		if h.at > at {
 			break
 		}
 		if h.broker != broker {
 			continue
 		}
-		if h.has {
+		if h.isGain {
 			n++
 		} else {
 			n--
@@ -231,18 +234,18 @@ func heldBy(all []holding, broker int32, at time.Duration) bool {
 	return n > 0
 }
 
-// copyDelay is how long after their append batches were committed (the high watermark
-// passed them): the median and the 99th percentile of those before the first fault; false
-// where too few were.
-func (t *teller) copyDelay() (median, p99 time.Duration, known bool) {
+// replicationDelay returns the median and the 99th percentile of the time from a batch's append
+// until the high watermark passed it, for the batches before the first fault. It returns false if
+// there are too few of them.
+func (t *explainer) replicationDelay() (median, p99 time.Duration, ok bool) {
 	until := t.End
 	if len(t.Faults) > 0 {
 		until = t.Faults[0].At
 	}
-	marks := make([][]eventlog.Mark, len(t.Partitions))
-	for _, m := range t.Marks {
+	watermarks := make([][]eventlog.HighWatermark, len(t.Partitions))
+	for _, m := range t.HighWatermarks {
 		if m.At <= until {
-			marks[m.Partition] = append(marks[m.Partition], m)
+			watermarks[m.Partition] = append(watermarks[m.Partition], m)
 		}
 	}
 	next := make([]int, len(t.Partitions))
@@ -255,8 +258,8 @@ func (t *teller) copyDelay() (median, p99 time.Duration, known bool) {
 		if t.Partitions[a.Partition].Internal {
 			continue
 		}
-		end := a.Base + int64(t.Batches[a.Batch].Count)
-		list := marks[a.Partition]
+		end := a.BaseOffset + int64(t.Batches[a.Batch].Count)
+		list := watermarks[a.Partition]
 		n := next[a.Partition]
 		for n < len(list) && (list[n].Offset < end || list[n].At < a.At) {
 			n++
@@ -266,5 +269,5 @@ func (t *teller) copyDelay() (median, p99 time.Duration, known bool) {
 			delays = append(delays, list[n].At-a.At)
 		}
 	}
-	return percentiles(delays)
+	return medianAndP99(delays)
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// stalled tells of the longest time in which a partition acknowledged nothing although
-// a record waited.
-func (t *teller) stalled() bool {
+// explainStall explains the longest period in which a partition acknowledged nothing although
+// records were waiting. It returns false if no stall was long enough to report.
+func (t *explainer) explainStall() bool {
 	p := int32(-1)
 	longest := time.Duration(0)
 	for i := range t.Stalls {
@@ -18,39 +18,39 @@ func (t *teller) stalled() bool {
 			p, longest = int32(i), d
 		}
 	}
-	if p < 0 || longest < WorthTelling {
+	if p < 0 || longest < MinReportedDelay {
 		return false
 	}
 	s := t.Stalls[p]
-	t.told.waited = longest
+	t.explanation.delay = longest
 	name := t.Partitions[p].Name
-	t.told.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this run.",
-		name, span(longest), seconds(s.From), seconds(s.To))
-	id, waited := t.waited(p, s)
-	t.stallBegins(p, s)
+	t.explanation.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this run.",
+		name, formatDuration(longest), formatSeconds(s.From), formatSeconds(s.To))
+	id, waitingCount := t.waitingRecords(p, s)
+	t.addStallStartStep(p, s)
 	if id >= 0 {
 		r := &t.Records[id]
-		which := "the oldest of the " + many(waited, "record") + " that wait at the end"
-		if waited == 1 {
+		which := "the oldest of the " + pluralize(waitingCount, "record") + " that wait at the end"
+		if waitingCount == 1 {
 			which = "the one record that waits at the end"
 		}
-		t.step(r.At, "%s is generated: %s", which, t.recordName(id))
-		t.attempts(r.Batch, s.To)
-		t.appended(t.appendsUntil(r.Batch, s.To), r.Index)
+		t.addStep(r.At, "%s is generated: %s", which, t.recordName(id))
+		t.addSendSteps(r.Batch, s.To)
+		t.addAppendSteps(t.appendsUntil(r.Batch, s.To), r.Index)
 	}
-	t.cluster(p, s.From-t.lookBack(p, s.From), s.To, -1)
-	t.stallEnds(p, s)
+	t.addClusterSteps(p, s.From-t.lookbackDuration(p, s.From), s.To, -1)
+	t.addStallEndStep(p, s)
 	if id >= 0 {
-		t.told.Class = t.blameBatch(t.Records[id].Batch, s.From, s.To)
+		t.explanation.Class = t.blameBatchDelay(t.Records[id].Batch, s.From, s.To)
 	} else {
-		t.told.Class = t.blame(p, t.anyProducer(p), s.From, s.To)
+		t.explanation.Class = t.blameProduceStall(p, t.anyProducerOf(p), s.From, s.To)
 	}
 	return true
 }
 
-// appendsUntil are a batch's appends until an instant.
-func (t *teller) appendsUntil(batch int32, until time.Duration) []eventlog.Append {
-	all := t.appends(batch)
+// appendsUntil returns the appends of a batch up to the given time.
+func (t *explainer) appendsUntil(batch int32, until time.Duration) []eventlog.Append {
+	all := t.appendsOf(batch)
 	for i := range all {
 		if all[i].At > until {
 			return all[:i]
@@ -59,8 +59,8 @@ func (t *teller) appendsUntil(batch int32, until time.Duration) []eventlog.Appen
 	return all
 }
 
-// anyProducer is a producer of a partition's topic.
-func (t *teller) anyProducer(p int32) *scenario.Producer {
+// anyProducerOf returns a producer of the partition's topic, or else the scenario's first producer.
+func (t *explainer) anyProducerOf(p int32) *scenario.Producer {
 	for i := range t.Spec.Producers {
 		if int32(t.Spec.Producers[i].Topic) == t.Partitions[p].Topic {
 			return &t.Spec.Producers[i]
@@ -69,12 +69,12 @@ func (t *teller) anyProducer(p int32) *scenario.Producer {
 	return &t.Spec.Producers[0]
 }
 
-// waited is the oldest record that waited in a stall, and how many there were when it
-// ended.
-func (t *teller) waited(p int32, s eventlog.Stall) (oldest int32, n int) {
+// waitingRecords returns the oldest record that was still waiting at the end of a stall, or -1, and
+// the number of such records.
+func (t *explainer) waitingRecords(p int32, s eventlog.Stall) (oldest int32, n int) {
 	ended := map[int32]time.Duration{}
-	for i := range t.BatchEnds {
-		ended[t.BatchEnds[i].Batch] = t.BatchEnds[i].At
+	for i := range t.BatchCompletions {
+		ended[t.BatchCompletions[i].Batch] = t.BatchCompletions[i].At
 	}
 	oldest = -1
 	for i := range t.Records {
@@ -85,7 +85,7 @@ func (t *teller) waited(p int32, s eventlog.Stall) (oldest int32, n int) {
 		if r.Batch < 0 || t.Batches[r.Batch].Partition != p {
 			continue
 		}
-		if end, did := ended[r.Batch]; did && end < s.To {
+		if end, ok := ended[r.Batch]; ok && end < s.To {
 			continue
 		}
 		if oldest < 0 {
@@ -96,38 +96,38 @@ func (t *teller) waited(p int32, s eventlog.Stall) (oldest int32, n int) {
 	return oldest, n
 }
 
-// stallBegins tells what came before the silence.
-func (t *teller) stallBegins(p int32, s eventlog.Stall) {
-	for i := range t.BatchEnds {
-		if e := &t.BatchEnds[i]; e.At == s.From && e.Why == eventlog.Acked && t.Batches[e.Batch].Partition == p {
-			t.step(s.From, "the last acknowledgement of %s before the stall", t.Partitions[p].Name)
+// addStallStartStep adds the event that marks the start of a stall.
+func (t *explainer) addStallStartStep(p int32, s eventlog.Stall) {
+	for i := range t.BatchCompletions {
+		if e := &t.BatchCompletions[i]; e.At == s.From && e.Outcome == eventlog.Acked && t.Batches[e.Batch].Partition == p {
+			t.addStep(s.From, "the last acknowledgement of %s before the stall", t.Partitions[p].Name)
 			return
 		}
 	}
 	if s.From == t.Spec.Warmup {
-		t.step(s.From, "the warm-up ends, and the stall begins to count")
+		t.addStep(s.From, "the warm-up ends, and the stall begins to count")
 		return
 	}
-	t.step(s.From, "a record waits for %s, and nothing is acknowledged from here on", t.Partitions[p].Name)
+	t.addStep(s.From, "a record waits for %s, and nothing is acknowledged from here on", t.Partitions[p].Name)
 }
 
-// stallEnds tells what ended it.
-func (t *teller) stallEnds(p int32, s eventlog.Stall) {
+// addStallEndStep adds the event that ended a stall.
+func (t *explainer) addStallEndStep(p int32, s eventlog.Stall) {
 	failed := false
-	for i := range t.BatchEnds {
-		e := &t.BatchEnds[i]
+	for i := range t.BatchCompletions {
+		e := &t.BatchCompletions[i]
 		if e.At != s.To || t.Batches[e.Batch].Partition != p {
 			continue
 		}
-		if e.Why == eventlog.Acked {
-			t.step(s.To, "%s is acknowledged again, and the stall is over", t.Partitions[p].Name)
+		if e.Outcome == eventlog.Acked {
+			t.addStep(s.To, "%s is acknowledged again, and the stall is over", t.Partitions[p].Name)
 			return
 		}
 		failed = true
 	}
 	if failed {
-		t.step(s.To, "the last record that waited is given up: nobody waits any more")
+		t.addStep(s.To, "the last record that waited is given up: nobody waits any more")
 		return
 	}
-	t.step(s.To, "the run ends, and nothing was acknowledged until then")
+	t.addStep(s.To, "the run ends, and nothing was acknowledged until then")
 }

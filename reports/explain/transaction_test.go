@@ -20,7 +20,7 @@ producers: [{name: p, topic: a, rate: 500/s, record_size: 1 KB, transactions: {e
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if why := withoutReplay(t, new(result.Set), spec, "records.lost.expired").Why; strings.Contains(why, "transaction.timeout.ms") != want {
+		if why := diagnoseWithoutReplay(t, new(result.Set), spec, "records.lost.expired").RootCause; strings.Contains(why, "transaction.timeout.ms") != want {
 			t.Errorf("commits every %s: %q", every, why)
 		}
 	}

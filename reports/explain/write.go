@@ -11,88 +11,88 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Write writes a telling as text of at most width columns.
-func Write(to io.Writer, t *Telling, width int) error {
-	w := &writer{bufio.NewWriter(to), max(width, 60)}
-	w.paragraph("", "", t.Title)
-	if t.Why != "" {
-		w.paragraph("Root cause: ", "  ", t.Why)
+// Write writes an explanation as text, wrapped at width columns.
+func Write(to io.Writer, t *Explanation, width int) error {
+	w := &wrappingWriter{bufio.NewWriter(to), max(width, 60)}
+	w.writeParagraph("", "", t.Title)
+	if t.RootCause != "" {
+		w.writeParagraph("Root cause: ", "  ", t.RootCause)
 	}
 	if len(t.Steps) > 0 {
-		w.line("")
+		w.writeLine("")
 	}
 	columns := 0
 	for i := range t.Steps {
-		columns = max(columns, utf8.RuneCountInString(t.clock(t.Steps[i].At)))
+		columns = max(columns, utf8.RuneCountInString(t.formatTimestamp(t.Steps[i].At)))
 	}
 	for i := range t.Steps {
 		s := &t.Steps[i]
-		w.paragraph(fmt.Sprintf("  %*s  ", columns, t.clock(s.At)), strings.Repeat(" ", columns+4), s.Words)
+		w.writeParagraph(fmt.Sprintf("  %*s  ", columns, t.formatTimestamp(s.At)), strings.Repeat(" ", columns+4), s.Description)
 	}
 	for i := range t.Rules {
-		w.head(i, "Why")
-		w.paragraph("  - ", "    ", t.Rules[i].Words)
-		w.paragraph("    ", "    ", "("+t.Rules[i].Source+")")
+		w.writeHeading(i, "Why")
+		w.writeParagraph("  - ", "    ", t.Rules[i].Description)
+		w.writeParagraph("    ", "    ", "("+t.Rules[i].Source+")")
 	}
-	for i := range t.Cures {
-		w.head(i, cureHead(t.Metric))
-		w.paragraph("  - ", "    ", t.Cures[i].Setting)
-		w.paragraph("    Trade-off: ", "    ", t.Cures[i].Price)
-		w.try(t.Cures[i].Set)
+	for i := range t.Fixes {
+		w.writeHeading(i, fixesHeading(t.Metric))
+		w.writeParagraph("  - ", "    ", t.Fixes[i].Description)
+		w.writeParagraph("    Trade-off: ", "    ", t.Fixes[i].TradeOff)
+		w.writeFlags(t.Fixes[i].Overrides)
 	}
 	return w.Flush()
 }
 
-// cureHead is over the settings that help.
-func cureHead(metric string) string {
+// fixesHeading returns the heading for the list of fixes.
+func fixesHeading(metric string) string {
 	switch metric {
-	case Stall:
+	case MetricStall:
 		return "What would have prevented or shortened it"
-	case Autoscaler:
+	case AutoscalerSubject:
 		return "What may help"
 	}
 	return "What would have prevented it"
 }
 
-// A writer breaks lines.
-type writer struct {
+// A wrappingWriter writes text that is wrapped at a given width.
+type wrappingWriter struct {
 	*bufio.Writer
 	width int
 }
 
-// head writes a heading before the first of a list. What a bufio.Writer meets is told
-// by its Flush.
-func (w *writer) head(i int, title string) {
+// writeHeading writes a heading if i is the first index of a list. Write errors are reported by
+// Flush.
+func (w *wrappingWriter) writeHeading(i int, title string) {
 	if i == 0 {
-		w.line("")
-		w.line(title)
+		w.writeLine("")
+		w.writeLine(title)
 	}
 }
 
-func (w *writer) line(s string) {
+func (w *wrappingWriter) writeLine(s string) {
 	_, _ = w.WriteString(strings.TrimRight(s, " ") + "\n")
 }
 
-// try writes the flags that a reader can give to the same command.
-func (w *writer) try(set []scenario.Override) {
-	for i, o := range set {
+// writeFlags writes overrides as --set flags that the user can add to the same command.
+func (w *wrappingWriter) writeFlags(overrides []scenario.Override) {
+	for i, o := range overrides {
 		first := "    Try:   "
 		if i > 0 {
 			first = "           "
 		}
-		w.line(first + "--set " + result.Quoted(o.String()))
+		w.writeLine(first + "--set " + result.ShellQuote(o.String()))
 	}
 }
 
-// paragraph writes text broken at words: the first line behind first, the others
-// behind rest.
-func (w *writer) paragraph(first, rest, text string) {
+// writeParagraph writes text wrapped at word boundaries. first is the prefix of the first line, and
+// rest the prefix of the other lines.
+func (w *wrappingWriter) writeParagraph(first, rest, text string) {
 	line, empty := first, true
 	columns := utf8.RuneCountInString(first)
-	for _, word := range words(text) {
+	for _, word := range splitWords(text) {
 		n := utf8.RuneCountInString(word)
 		if !empty && columns+1+n > w.width {
-			w.line(line)
+			w.writeLine(line)
 			line, columns, empty = rest, utf8.RuneCountInString(rest), true
 		}
 		if !empty {
@@ -103,14 +103,14 @@ func (w *writer) paragraph(first, rest, text string) {
 		columns += n
 		empty = false
 	}
-	w.line(line)
+	w.writeLine(line)
 }
 
-// words are the pieces of a text that are not broken: a number stays with its unit.
-func words(text string) []string {
+// splitWords splits text at spaces for wrapping, but keeps a number together with its unit.
+func splitWords(text string) []string {
 	var out []string
 	for f := range strings.FieldsSeq(text) {
-		if n := len(out); n > 0 && endsInDigit(out[n-1]) && isUnit(f) {
+		if n := len(out); n > 0 && looksLikeNumber(out[n-1]) && isUnit(f) {
 			out[n-1] += " " + f
 			continue
 		}
@@ -119,8 +119,8 @@ func words(text string) []string {
 	return out
 }
 
-// endsInDigit says whether a word is a number, behind a bracket or not.
-func endsInDigit(s string) bool {
+// looksLikeNumber reports whether a word starts and ends with a digit, ignoring opening brackets.
+func looksLikeNumber(s string) bool {
 	s = strings.TrimLeft(s, "([")
 	isDigit := func(c byte) bool { return c >= '0' && c <= '9' }
 	return s != "" && isDigit(s[0]) && isDigit(s[len(s)-1])

@@ -8,14 +8,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestFlagsCanBePasted: what a shell would take apart stands in quotes.
-func TestFlagsCanBePasted(t *testing.T) {
-	telling := explain.Telling{Cures: []explain.Cure{{Set: []scenario.Override{
+func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
+	explanation := explain.Explanation{Fixes: []explain.Fix{{Overrides: []scenario.Override{
 		{Path: "producers.app.config.acks", Value: "all"},
 		{Path: "producers.Ann's app.client_options.metadata_min_age", Value: "250 ms"},
 	}}}}
 	var text strings.Builder
-	if err := explain.Write(&text, &telling, 80); err != nil {
+	if err := explain.Write(&text, &explanation, 80); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{

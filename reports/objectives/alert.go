@@ -9,78 +9,81 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// alert judges alert(NAME) < TIME and alert(NAME) == none. Both speak of every run, as max() does.
-func (j *judgement) alert() answer {
+// evaluateAlert evaluates the objectives alert(NAME) < TIME and alert(NAME) == none. Like max(),
+// both must hold in every run.
+func (j *evaluation) evaluateAlert() outcome {
 	o := j.objective.Alert
 	named := slices.DeleteFunc(slices.Clone(j.set.Alerts), func(a result.Alert) bool { return a.Rule != o.Rule })
 	switch {
 	case j.set.Origin == result.Measured || j.set.Years != nil:
-		return answer{words: "alert rules are evaluated in simulated seconds and days alone"}
+		return outcome{reason: "alert rules are evaluated in simulated seconds and days alone"}
 	case len(j.set.Alerts) == 0:
-		return answer{words: "there are no alert rules; name their file with --alerts, or under alerts:"}
+		return outcome{reason: "there are no alert rules; name their file with --alerts, or under alerts:"}
 	case len(named) == 0 && o.Never:
-		return answer{words: "no rule is called " + o.Rule}
+		return outcome{reason: "no rule is called " + o.Rule}
 	case len(named) == 0:
-		return answer{verdict: result.Fail, words: "no rule is called " + o.Rule}
+		return outcome{verdict: result.Fail, reason: "no rule is called " + o.Rule}
 	}
-	rule := result.ByName(named)[0]
+	rule := result.MergeAlertsByName(named)[0]
 	if rule.Blind {
-		return answer{words: "no series matches " + rule.DescribeUnknown()}
+		return outcome{reason: "no series matches " + rule.DescribeUnknown()}
 	}
 	a := result.Alert{Runs: rule.Runs, Faulted: rule.Faulted}
-	if meant := slices.DeleteFunc(named, func(a result.Alert) bool {
+	if matching := slices.DeleteFunc(named, func(a result.Alert) bool {
 		return a.Blind || slices.ContainsFunc(o.Labels, func(l scenario.Label) bool { return a.Labels[l.Name] != l.Value })
-	}); len(meant) > 0 {
-		a = result.Together(meant)
+	}); len(matching) > 0 {
+		a = result.MergeAlerts(matching)
 	}
 	a.Error = rule.Error
 	switch {
 	case !o.Never:
-		return j.inTime(&a)
+		return j.evaluateAlertDelay(&a)
 	case a.Fired > 0:
-		return answer{verdict: result.Fail, words: fmt.Sprintf("it fired in %d of %s", a.Fired, result.Counted(a.Runs, "run"))}
+		return outcome{verdict: result.Fail, reason: fmt.Sprintf("it fired in %d of %s", a.Fired, result.Plural(a.Runs, "run"))}
 	case rule.Error != "":
-		return answer{words: "the rule cannot be evaluated: " + rule.Error}
+		return outcome{reason: "the rule cannot be evaluated: " + rule.Error}
 	}
-	return j.held(result.Estimate{Value: math.NaN(), CI95: result.NoInterval(), Replications: a.Runs}, result.EnoughToRank)
+	return j.heldInEveryRun(result.Estimate{Value: math.NaN(), CI95: result.UnknownInterval(), Replications: a.Runs}, result.MinRunsForQuantiles)
 }
 
-// inTime judges whether an alert fires soon enough after the first fault of every run that has one.
-func (j *judgement) inTime(a *result.Alert) answer {
+// evaluateAlertDelay checks whether an alert fires soon enough after the first fault in every run
+// that has a fault.
+func (j *evaluation) evaluateAlertDelay(a *result.Alert) outcome {
 	if a.Faulted == 0 {
-		return answer{words: "no fault is injected, so there is no time to count from"}
+		return outcome{reason: "no fault is injected, so there is no time to count from"}
 	}
-	soon := func(after float64) bool { return holds(after, j.objective.Op, j.objective.Value) }
-	late, cut := a.Faulted, 0
+	isInTime := func(after float64) bool { return satisfies(after, j.objective.Op, j.objective.Value) }
+	late, pending := a.Faulted, 0
 	for run, after := range a.Times {
 		switch {
 		case !math.IsNaN(after):
-			if soon(after) {
+			if isInTime(after) {
 				late--
 			}
-		case !math.IsNaN(a.Due[run]) && soon(a.Due[run]):
-			late, cut = late-1, cut+1
+		case !math.IsNaN(a.Due[run]) && isInTime(a.Due[run]):
+			late, pending = late-1, pending+1
 		}
 	}
-	e := result.Estimate{Value: float64(a.After.Max), CI95: result.NoInterval(), Replications: a.Faulted}
-	runs := result.Counted(a.Faulted, "run")
-	switch silent := a.Faulted - a.Caught() - cut; {
-	case silent > 0 && (a.False > 0 || a.DescribeTrouble() != ""):
-		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("the fault did not set it off in %d of %s; %s", silent, runs, describeUncredited(a))}
-	case silent > 0 && a.Error != "":
-		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", silent, runs, a.Error)}
-	case silent > 0:
-		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("it did not fire in %d of %s", silent, runs)}
+	e := result.Estimate{Value: float64(a.After.Max), CI95: result.UnknownInterval(), Replications: a.Faulted}
+	runs := result.Plural(a.Faulted, "run")
+	switch missed := a.Faulted - a.DetectedRuns() - pending; {
+	case missed > 0 && (a.False > 0 || a.DescribeTrouble() != ""):
+		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("the fault did not set it off in %d of %s; %s", missed, runs, describeUnrelatedFiring(a))}
+	case missed > 0 && a.Error != "":
+		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", missed, runs, a.Error)}
+	case missed > 0:
+		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s", missed, runs)}
 	case late > 0:
-		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("too late in %d of %s", late, runs)}
-	case cut > 0:
-		return answer{verdict: result.Inconclusive, words: fmt.Sprintf("it was still pending when the load ended in %d of %s; a longer duration would settle it", cut, runs)}
+		return outcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("too late in %d of %s", late, runs)}
+	case pending > 0:
+		return outcome{verdict: result.Inconclusive, reason: fmt.Sprintf("it was still pending when the load ended in %d of %s; a longer duration would settle it", pending, runs)}
 	}
-	return j.held(e, result.EnoughToRank)
+	return j.heldInEveryRun(e, result.MinRunsForQuantiles)
 }
 
-// describeUncredited names an instance that fired without being credited, and the reason.
-func describeUncredited(a *result.Alert) string {
+// describeUnrelatedFiring names an alert instance that fired but does not count as detecting the
+// fault, and gives the reason.
+func describeUnrelatedFiring(a *result.Alert) string {
 	if names := a.InstanceNames(result.ScenarioTrouble); len(names) > 0 {
 		return a.InstanceTitle(names[0]) + " " + a.DescribeTrouble()
 	}
@@ -89,5 +92,5 @@ func describeUncredited(a *result.Alert) string {
 			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.Reason()
 		}
 	}
-	return result.NothingBroken.Reason() // a result that was stored without instances
+	return result.NothingBroken.Reason() // the result was stored without alert instances
 }

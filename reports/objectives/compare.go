@@ -7,10 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func nothing() (float64, result.Interval) { return math.NaN(), result.NoInterval() }
+func noObservation() (float64, result.Interval) { return math.NaN(), result.UnknownInterval() }
 
-// holds reports whether `value op limit`.
-func holds(value float64, op scenario.Op, limit float64) bool {
+// satisfies reports whether `value op limit` is true.
+func satisfies(value float64, op scenario.Op, limit float64) bool {
 	switch op {
 	case scenario.OpLess:
 		return value < limit
@@ -28,10 +28,10 @@ func holds(value float64, op scenario.Op, limit float64) bool {
 	panic("check: a comparison without an operator")
 }
 
-// within is what can be said of `x op limit` when x lies in the interval: Pass
-// if it holds for all of it, Fail if for none, else Inconclusive. An end that is
-// not known is infinite.
-func within(i result.Interval, op scenario.Op, limit float64) result.Verdict {
+// intervalVerdict evaluates `x op limit` for an x in the interval. It returns Pass if the
+// comparison is true for the whole interval, Fail if it is true for no part of it, and otherwise
+// Inconclusive. An unknown bound is treated as infinite.
+func intervalVerdict(i result.Interval, op scenario.Op, limit float64) result.Verdict {
 	low, high := i.Low, i.High
 	if math.IsNaN(low) {
 		low = math.Inf(-1)
@@ -46,8 +46,8 @@ func within(i result.Interval, op scenario.Op, limit float64) result.Verdict {
 	case scenario.OpNotEqual:
 		all, none = limit < low || limit > high, low == limit && high == limit
 	case scenario.OpLess, scenario.OpLessEqual, scenario.OpGreater, scenario.OpGreaterEqual:
-		// One-sided comparisons are monotone: the ends speak for what is between.
-		atLow, atHigh := holds(low, op, limit), holds(high, op, limit)
+		// One-sided comparisons are monotonic, so checking both bounds is enough.
+		atLow, atHigh := satisfies(low, op, limit), satisfies(high, op, limit)
 		all, none = atLow && atHigh, !atLow && !atHigh
 	}
 	switch {

@@ -9,35 +9,35 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// proof judges what needs no number of runs: where no fault can cost an acknowledged
-// record, all that is said of such losses is known.
-func (j *judgement) proof() (answer, bool) {
-	base, labels := result.SplitName(j.metric.Name)
-	value, is := withoutLoss(base)
-	if !is || !j.lossless(labels) {
-		return answer{}, false
+// evaluateByProof evaluates an objective on acknowledged loss without statistics if no fault in the
+// scenario can lose an acknowledged record. It returns false if no such proof applies.
+func (ev *evaluation) evaluateByProof() (outcome, bool) {
+	base, labels := result.SplitName(ev.metric.Name)
+	value, ok := losslessValue(base)
+	if !ok || !ev.isProvenLossless(labels) {
+		return outcome{}, false
 	}
-	o := j.objective
+	o := ev.objective
 	if o.Aggregate == scenario.AggregateProbability {
 		share := 0.0
-		if holds(value, o.InnerOp, o.InnerValue) {
+		if satisfies(value, o.InnerOp, o.InnerValue) {
 			share = 1
 		}
 		value = share
 	}
-	a := answer{verdict: result.Fail, words: "proven: no fault of this scenario can cost an acknowledged record"}
-	if holds(value, o.Op, o.Value) {
-		a.verdict = result.Pass
+	out := outcome{verdict: result.Fail, reason: "proven: no fault of this scenario can cost an acknowledged record"}
+	if satisfies(value, o.Op, o.Value) {
+		out.verdict = result.Pass
 	}
-	if !math.IsInf(value, 0) { // nobody observes an infinite number of nines
-		a.estimate = result.Estimate{Value: value, CI95: result.Interval{Low: value, High: value}, Replications: j.set.Replications}
+	if !math.IsInf(value, 0) { // an infinite number of nines is not reported as an observation
+		out.estimate = result.Estimate{Value: value, CI95: result.Interval{Low: value, High: value}, Replications: ev.set.Replications}
 	}
-	return a, true
+	return out, true
 }
 
-// withoutLoss is the value of a metric where no acknowledged record is lost, if that
-// alone decides it.
-func withoutLoss(base string) (float64, bool) {
+// losslessValue returns the value that a metric has if no acknowledged record is lost. It returns
+// false if that alone does not determine the metric.
+func losslessValue(base string) (float64, bool) {
 	switch base {
 	case "records.lost.acked", "loss.probability", "loss.bound.acked":
 		return 0, true
@@ -49,22 +49,23 @@ func withoutLoss(base string) (float64, bool) {
 	return 0, false
 }
 
-// lossless reports whether no run of the scenario can lose an acknowledged record: the
-// faults of no run could, and that was no luck.
-func (j *judgement) lossless(labels string) bool {
-	m, found := j.set.Metric("loss.bound.acked" + labels)
+// isProvenLossless reports whether no run of the scenario can lose an acknowledged record: the loss
+// bound is zero in every run, and the settings guarantee that for any seed.
+func (ev *evaluation) isProvenLossless(labels string) bool {
+	m, found := ev.set.Metric("loss.bound.acked" + labels)
 	if !found {
 		return false
 	}
-	bounds := j.set.Values(m)
-	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) && // NaN is not 0
-		j.reach.spared(partOf(labels))
+	bounds := ev.set.Values(m)
+	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) && // NaN counts as nonzero
+		ev.coverage.guaranteesNoAckedLoss(parseMetricScope(labels))
 }
 
-// spared reports whether settings keep all that is acknowledged of a part, whatever the scenario breaks.
-func (r *reach) spared(p part) bool {
-	topics := r.topics(p)
-	return !slices.ContainsFunc(r.producers(p), func(x *scenario.Producer) bool {
-		return slices.ContainsFunc(x.Writes(), func(t int) bool { return slices.Contains(topics, t) && !guarantee.Spares(r.spec, x, t) })
+// guaranteesNoAckedLoss reports whether the settings protect all acknowledged records in a scope
+// against every fault in the scenario.
+func (c *recordCoverage) guaranteesNoAckedLoss(p metricScope) bool {
+	topics := c.topicsIn(p)
+	return !slices.ContainsFunc(c.activeProducersIn(p), func(x *scenario.Producer) bool {
+		return slices.ContainsFunc(x.TopicIndexes(), func(t int) bool { return slices.Contains(topics, t) && !guarantee.PreservesAcked(c.spec, x, t) })
 	})
 }

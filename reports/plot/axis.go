@@ -9,67 +9,67 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A measure is how values of a unit stand along an axis.
-type measure struct {
-	scale float64 // a value in base units times scale is what the axis counts
-	name  string  // of what it counts; "" for a plain number
+// A displayUnit is the unit in which an axis shows its values.
+type displayUnit struct {
+	scale float64 // factor that converts base units to the displayed unit
+	name  string  // unit symbol; "" for a plain number
 }
 
-// measureFor is the measure in which values up to most read well.
-func measureFor(unit string, most float64) measure {
+// displayUnitFor returns the most readable display unit for values up to maxValue.
+func displayUnitFor(unit string, maxValue float64) displayUnit {
 	switch unit {
 	case "s":
 		switch {
-		case most < 1e-3:
-			return measure{1e6, "µs"}
-		case most < 1:
-			return measure{1e3, "ms"}
-		case most < 300:
-			return measure{1, "s"}
-		case most < 7200:
-			return measure{1. / 60, "min"}
+		case maxValue < 1e-3:
+			return displayUnit{1e6, "µs"}
+		case maxValue < 1:
+			return displayUnit{1e3, "ms"}
+		case maxValue < 300:
+			return displayUnit{1, "s"}
+		case maxValue < 7200:
+			return displayUnit{1. / 60, "min"}
 		}
-		return measure{1. / 3600, "h"}
+		return displayUnit{1. / 3600, "h"}
 	case "bytes/s":
 		switch {
-		case most < 1e5:
-			return measure{1e-3, "KB/s"}
-		case most < 1e9:
-			return measure{1e-6, "MB/s"}
+		case maxValue < 1e5:
+			return displayUnit{1e-3, "KB/s"}
+		case maxValue < 1e9:
+			return displayUnit{1e-6, "MB/s"}
 		}
-		return measure{1e-9, "GB/s"}
+		return displayUnit{1e-9, "GB/s"}
 	case "ratio":
-		return measure{100, "%"}
+		return displayUnit{100, "%"}
 	}
-	return measure{1, unit}
+	return displayUnit{1, unit}
 }
 
-// label is the axis's text: the unit.
-func (m measure) label() string {
+// axisLabel returns the unit in brackets, or "" for a plain number.
+func (m displayUnit) axisLabel() string {
 	if m.name == "" {
 		return ""
 	}
 	return "[" + m.name + "]"
 }
 
-// linearTicks are labelled with plain numbers of a few digits, at most this many and
-// one more; 0 is five.
-type linearTicks struct{ wanted float64 }
+// linearTicks places ticks at round numbers on a linear axis. It produces about targetCount
+// intervals, and at most one more. A targetCount of 0 means 5.
+type linearTicks struct{ targetCount float64 }
 
-// fewTicks are for a panel beside others.
-const fewTicks = 3
+// narrowPanelTicks is the target number of ticks for a small panel next to others.
+const narrowPanelTicks = 3
 
-// Ticks implements plot.Ticker: multiples of 1, 2 or 5 times a power of ten.
+// Ticks implements plot.Ticker. Ticks are spaced by 1, 2 or 5 times a power of ten.
 func (t linearTicks) Ticks(low, high float64) []plot.Tick {
 	if !(high > low) || math.IsInf(high-low, 0) {
-		return []plot.Tick{{Value: low, Label: result.Number(low)}}
+		return []plot.Tick{{Value: low, Label: result.FormatNumber(low)}}
 	}
-	wanted := t.wanted
+	wanted := t.targetCount
 	if wanted == 0 {
 		wanted = 5
 	}
 	step := math.Pow(10, math.Floor(math.Log10((high-low)/wanted)))
-	for _, factor := range []float64{2, 2.5, 2} { // 1, 2, 5, 10
+	for _, factor := range []float64{2, 2.5, 2} { // raises the step to 2, 5 and 10 times the power of ten
 		if (high-low)/step > wanted+1 {
 			step *= factor
 		}
@@ -82,38 +82,39 @@ func (t linearTicks) Ticks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// tickLabel writes a tick with as many decimals as its neighbours need.
+// tickLabel formats a tick value with the given number of decimals.
 func tickLabel(v float64, digits int) string {
 	if digits == 0 {
-		return result.Number(math.Round(v))
+		return result.FormatNumber(math.Round(v))
 	}
 	return strconv.FormatFloat(v, 'f', digits, 64)
 }
 
-// hourTicks are for times of hours and days, in seconds: whole hours, some at a time.
+// hourTicks places ticks at multiples of whole hours on an axis whose values are in seconds.
 type hourTicks struct{}
 
-// hourly is from how many seconds on an axis counts hours.
-const hourly = 2 * 3600
+// hourAxisThresholdSeconds is the length from which a time axis is labeled in hours.
+const hourAxisThresholdSeconds = 2 * 3600
 
 // Ticks implements plot.Ticker.
 func (hourTicks) Ticks(low, high float64) []plot.Tick {
-	const most = 9
+	const maxTicks = 9
 	step := 3600.0
 	for _, hours := range []float64{1, 2, 3, 6, 12, 24, 48, 168} {
-		if step = hours * 3600; (high-low)/step <= most {
+		if step = hours * 3600; (high-low)/step <= maxTicks {
 			break
 		}
 	}
 	var ticks []plot.Tick
 	for at := math.Ceil(low/step-1e-9) * step; at <= high+1e-9*step; at += step {
-		ticks = append(ticks, plot.Tick{Value: at, Label: result.Number(at/3600 + 0)})
+		ticks = append(ticks, plot.Tick{Value: at, Label: result.FormatNumber(at/3600 + 0)})
 	}
 	return ticks
 }
 
-// logTicks are those of a logarithmic axis of values in base units, labelled with
-// their unit: each power of ten, and 2 and 5 times one where few fit.
+// logTicks places ticks on a logarithmic axis at 1, 2 and 5 times each power of ten. Values are in
+// base units and are labeled with their unit. The 2 and 5 ticks are labeled only if the axis spans
+// less than two decades.
 type logTicks struct{ unit string }
 
 // Ticks implements plot.Ticker.
@@ -128,7 +129,7 @@ func (t logTicks) Ticks(low, high float64) []plot.Tick {
 			}
 			tick := plot.Tick{Value: v}
 			if factor == 1 || decades < 2 {
-				tick.Label = result.Quantity(v, t.unit)
+				tick.Label = result.FormatQuantity(v, t.unit)
 			}
 			ticks = append(ticks, tick)
 		}
@@ -136,13 +137,13 @@ func (t logTicks) Ticks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// A percentileTicks axis counts nines: p stands at −log10(1−p).
+// percentileTicks places ticks on a percentile axis, on which quantile p is at −log10(1−p).
 type percentileTicks struct{}
 
 // Ticks implements plot.Ticker.
 func (percentileTicks) Ticks(_, high float64) []plot.Tick {
-	ticks := []plot.Tick{{Value: 0, Label: "0 %"}, {Value: nines(0.5), Label: "50"}}
-	for _, t := range []plot.Tick{{Value: 1, Label: "90"}, {Value: 2, Label: "99"}, {Value: 3, Label: "99.9"}, {Value: 4, Label: "99.99"}, {Value: atMax, Label: "max"}} {
+	ticks := []plot.Tick{{Value: 0, Label: "0 %"}, {Value: percentilePosition(0.5), Label: "50"}}
+	for _, t := range []plot.Tick{{Value: 1, Label: "90"}, {Value: 2, Label: "99"}, {Value: 3, Label: "99.9"}, {Value: 4, Label: "99.99"}, {Value: maxPercentilePosition, Label: "max"}} {
 		if t.Value <= high+1e-9 {
 			ticks = append(ticks, t)
 		}
@@ -150,23 +151,24 @@ func (percentileTicks) Ticks(_, high float64) []plot.Tick {
 	return ticks
 }
 
-// atMax is where a percentile axis puts the maximum.
-const atMax = 4.7
+// maxPercentilePosition is the position of the maximum on a percentile axis.
+const maxPercentilePosition = 4.7
 
-// nines is where a percentile axis puts the share p.
-func nines(p float64) float64 {
+// percentilePosition returns the position of quantile p on a percentile axis.
+func percentilePosition(p float64) float64 {
 	if p >= 1 {
-		return atMax
+		return maxPercentilePosition
 	}
 	return -math.Log10(1 - p)
 }
 
-// widen gives an axis some room beyond its data, also where these are one value.
-func widen(a *plot.Axis, share float64) {
-	room := share * (a.Max - a.Min)
-	if room <= 0 {
-		room = max(math.Abs(a.Max)*0.05, 0.5)
+// padAxis extends both ends of an axis by a fraction of its range. An axis with a single value is
+// also padded.
+func padAxis(a *plot.Axis, fraction float64) {
+	padding := fraction * (a.Max - a.Min)
+	if padding <= 0 {
+		padding = max(math.Abs(a.Max)*0.05, 0.5)
 	}
-	a.Min -= room
-	a.Max += room
+	a.Min -= padding
+	a.Max += padding
 }

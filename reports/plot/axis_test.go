@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTicksAreRoundAndDiffer(t *testing.T) {
+func TestLinearTicksAreRoundAndDistinct(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		low, high float64
@@ -32,12 +32,12 @@ func TestTicksAreRoundAndDiffer(t *testing.T) {
 	}
 }
 
-func TestMeasures(t *testing.T) {
+func TestDisplayUnitMatchesMagnitude(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		unit string
-		most float64
-		want string
+		unit     string
+		maxValue float64
+		want     string
 	}{
 		{"s", 0.0005, "µs"},
 		{"s", 0.5, "ms"},
@@ -51,8 +51,8 @@ func TestMeasures(t *testing.T) {
 		{"records", 5, "records"},
 		{"", 5, ""},
 	} {
-		if got := measureFor(c.unit, c.most).name; got != c.want {
-			t.Errorf("%v %s are measured in %q, want %q", c.most, c.unit, got, c.want)
+		if got := displayUnitFor(c.unit, c.maxValue).name; got != c.want {
+			t.Errorf("%v %s are measured in %q, want %q", c.maxValue, c.unit, got, c.want)
 		}
 	}
 }

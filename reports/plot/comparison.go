@@ -7,11 +7,11 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// Comparison draws result B over result A: what was acknowledged, how far readers were behind, and
-// partitions that nobody could write to, each where the two differ.
+// Comparison overlays the time series of results A and B: acknowledged records, consumer lag, group
+// size and unwritable partitions. It returns a figure for each series in which the results differ.
 func Comparison(a, b *result.Set) []*Figure {
 	var figures []*Figure
-	for _, of := range []struct{ base, title, unit string }{
+	for _, metric := range []struct{ base, title, unit string }{
 		{"records.acked", "Records acknowledged a second", "records/s"},
 		{"lag.time", "Age of the oldest unprocessed record", "s"},
 		{"consumers.members", "Members", "members"},
@@ -27,14 +27,14 @@ func Comparison(a, b *result.Set) []*Figure {
 					continue
 				}
 			}
-			if base != of.base {
+			if base != metric.base {
 				continue
 			}
-			title := of.title
+			title := metric.title
 			if group != "" {
 				title += ", " + group
 			}
-			if f := compared(a, b, name, title, of.unit); f != nil && len(figures) < mostCompared {
+			if f := compareSeries(a, b, name, title, metric.unit); f != nil && len(figures) < maxComparisonFigures {
 				figures = append(figures, f)
 			}
 		}
@@ -42,22 +42,23 @@ func Comparison(a, b *result.Set) []*Figure {
 	return figures
 }
 
-// mostCompared is how many figures a page of two results has at most.
-const mostCompared = 8
+// maxComparisonFigures is the maximum number of figures on a page that compares two results.
+const maxComparisonFigures = 8
 
-// compared draws a series of both; nil where they are the same, or one has none.
-func compared(a, b *result.Set, name, title, unit string) *Figure {
-	inA, hasA := a.SeriesNamed(name)
-	inB, hasB := b.SeriesNamed(name)
+// compareSeries plots the named series of both results. It returns nil if they are identical or
+// either result lacks the series.
+func compareSeries(a, b *result.Set, name, title, unit string) *Figure {
+	inA, hasA := a.SeriesByName(name)
+	inB, hasB := b.SeriesByName(name)
 	if !hasA || !hasB || slices.EqualFunc(inA.Mean, inB.Mean, func(x, y float64) bool { return x == y || x != x && y != y }) {
 		return nil
 	}
-	ch := &chart{unit: unit, warmup: a.About.Warmup, load: a.About.Duration, lines: []chartLine{
-		{timeLine: seriesLine(a, inA), label: "A", colour: orange()},
-		{timeLine: seriesLine(b, inB), label: "B", colour: blue()},
+	ch := &timeChart{unit: unit, warmup: a.About.Warmup, loadDuration: a.About.Duration, lines: []chartLine{
+		{timeSeries: seriesFromResult(a, inA), label: "A", colour: orange()},
+		{timeSeries: seriesFromResult(b, inB), label: "B", colour: blue()},
 	}}
 	if slices.Equal(a.About.Faults, b.About.Faults) {
 		ch.faults = a.About.Faults
 	}
-	return ch.figure("comparison-"+name, title, "means over runs", timeHeight)
+	return ch.toFigure("comparison-"+name, title, "means over runs", timeChartHeight)
 }

@@ -15,259 +15,260 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// points is a length in points.
+// points converts a number of typographic points to a vg.Length.
 func points(n float64) vg.Length { return vg.Points(n) }
 
-// A distribution is a histogram above its distribution function.
+// A distribution is plotted as a histogram above its cumulative distribution function.
 type distribution struct {
-	unit          string
-	edges, shares []float64
-	quantiles     []result.Quantile
-	values        []float64 // ascending, where it is of one value a replication
-	lines         []limitLine
+	unit                   string
+	binEdges, binFractions []float64
+	quantiles              []result.Quantile
+	values                 []float64 // sorted; set only for a metric with one value per replication
+	limits                 []limitLine
 }
 
-// A limitLine is a value that the distribution is held against.
+// A limitLine marks an objective's limit or a theoretical bound in a distribution plot.
 type limitLine struct {
-	at    float64
-	words string
+	value float64
+	label string
 }
 
-// overReplications is the distribution of one value a replication.
-func overReplications(values []float64, m *result.Metric) *distribution {
+// distributionOverRuns bins the values of a metric that has one value per replication.
+func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
 	low, high := sorted[0], sorted[len(sorted)-1]
-	const mostBins = 24
-	bins := min(mostBins, max(int(math.Sqrt(float64(len(sorted)))*2), 5))
+	const maxBins = 24
+	bins := min(maxBins, max(int(math.Sqrt(float64(len(sorted)))*2), 5))
 	width := (high - low) / float64(bins)
-	if m.Kind == result.Count { // of whole things
+	if m.Kind == result.Count { // counts need bins of integer width
 		width = math.Ceil(width)
 	}
 	d := &distribution{unit: m.Unit, quantiles: m.Quantiles, values: sorted}
 	if !(width > 0) {
-		d.edges, d.shares = []float64{low, high}, []float64{1}
+		d.binEdges, d.binFractions = []float64{low, high}, []float64{1}
 		return d
 	}
-	for i := 0; i == 0 || d.edges[i-1] < high; i++ {
-		d.edges = append(d.edges, low+float64(i)*width)
+	for i := 0; i == 0 || d.binEdges[i-1] < high; i++ {
+		d.binEdges = append(d.binEdges, low+float64(i)*width)
 	}
-	d.shares = make([]float64, len(d.edges)-1)
+	d.binFractions = make([]float64, len(d.binEdges)-1)
 	for _, v := range sorted {
-		i := min(int((v-low)/width), len(d.shares)-1)
-		d.shares[i] += 1 / float64(len(sorted))
+		i := min(int((v-low)/width), len(d.binFractions)-1)
+		d.binFractions[i] += 1 / float64(len(sorted))
 	}
 	return d
 }
 
-// addLines adds the bound and what the objectives allow.
-func (d *distribution) addLines(set *result.Set, m *result.Metric) {
-	if bound := boundOf(set, m); bound > 0 {
-		d.lines = append(d.lines, limitLine{bound, "bound " + result.Quantity(bound, m.Unit)})
+// collectLimits adds limit lines for the metric's theoretical bound and for its objectives.
+func (d *distribution) collectLimits(set *result.Set, m *result.Metric) {
+	if bound := theoreticalBound(set, m); bound > 0 {
+		d.limits = append(d.limits, limitLine{bound, "bound " + result.FormatQuantity(bound, m.Unit)})
 	}
 	for i := range set.Objectives {
 		o := &set.Objectives[i]
 		if o.Metric == m.Name && !math.IsNaN(o.Limit) && o.Limit > 0 {
-			d.lines = append(d.lines, limitLine{o.Limit, "objective " + result.Quantity(o.Limit, m.Unit)})
+			d.limits = append(d.limits, limitLine{o.Limit, "objective " + result.FormatQuantity(o.Limit, m.Unit)})
 		}
 	}
 }
 
-// An axis places values from the least to the greatest, linearly or by their
-// logarithm; 0 has a place of its own at the left of a logarithmic one.
+// A valueAxis is the linear or logarithmic x axis of a distribution plot. A logarithmic axis can
+// reserve a position for 0 at its left end.
 type valueAxis struct {
-	logarithmic bool
-	zero        float64 // where 0 stands; 0 without a place
-	scale       float64
-	label       string
-	ticks       plot.Ticker
-	low, high   float64
+	logarithmic  bool
+	zeroPosition float64 // where 0 is drawn on a logarithmic axis; 0 if unused
+	scale        float64
+	label        string
+	ticks        plot.Ticker
+	low, high    float64
 }
 
-func (d *distribution) axis() valueAxis {
-	low, high := d.edges[0], d.edges[len(d.edges)-1]
-	least := low
-	if low == 0 && len(d.edges) > 1 {
-		least = d.edges[1]
+func (d *distribution) buildAxis() valueAxis {
+	low, high := d.binEdges[0], d.binEdges[len(d.binEdges)-1]
+	minNonzero := low
+	if low == 0 && len(d.binEdges) > 1 {
+		minNonzero = d.binEdges[1]
 	}
-	a := valueAxis{logarithmic: least > 0 && high > wide*least && len(d.shares) > 1 && d.values == nil}
+	a := valueAxis{logarithmic: minNonzero > 0 && high > logScaleRatio*minNonzero && len(d.binFractions) > 1 && d.values == nil}
 	top := high
-	for _, l := range d.lines {
-		top = max(top, l.at)
+	for _, l := range d.limits {
+		top = max(top, l.value)
 	}
 	if a.logarithmic {
-		a.scale, a.low, a.high = 1, least, top*1.1
+		a.scale, a.low, a.high = 1, minNonzero, top*1.1
 		if low == 0 {
-			a.zero = least / math.Pow(top/least, 0.07)
-			a.low = a.zero
+			a.zeroPosition = minNonzero / math.Pow(top/minNonzero, 0.07)
+			a.low = a.zeroPosition
 		}
-		a.ticks = zeroTicks{logTicks{d.unit}, a.zero, least}
+		a.ticks = logTicksWithZero{logTicks{d.unit}, a.zeroPosition, minNonzero}
 		return a
 	}
-	m := measureFor(d.unit, top)
-	room := 0.04 * (top - low)
-	if room <= 0 {
-		room = max(math.Abs(top)*0.05, 0.5)
+	m := displayUnitFor(d.unit, top)
+	padding := 0.04 * (top - low)
+	if padding <= 0 {
+		padding = max(math.Abs(top)*0.05, 0.5)
 	}
-	a.scale, a.label, a.ticks = m.scale, m.label(), linearTicks{}
-	a.low, a.high = (low-room)*m.scale, (top+room)*m.scale
+	a.scale, a.label, a.ticks = m.scale, m.axisLabel(), linearTicks{}
+	a.low, a.high = (low-padding)*m.scale, (top+padding)*m.scale
 	if low >= 0 {
-		a.low = max(a.low, -room*m.scale/2)
+		a.low = max(a.low, -padding*m.scale/2)
 	}
 	return a
 }
 
-// place is where a value stands on the axis.
-func (a *valueAxis) place(v float64) float64 {
-	if v == 0 && a.zero > 0 {
-		return a.zero
+// position returns the axis coordinate of a value.
+func (a *valueAxis) position(v float64) float64 {
+	if v == 0 && a.zeroPosition > 0 {
+		return a.zeroPosition
 	}
 	return v * a.scale
 }
 
-// zeroTicks are those of a logarithmic axis that has a place for 0.
-type zeroTicks struct {
+// logTicksWithZero places ticks on a logarithmic axis that reserves a position for 0.
+type logTicksWithZero struct {
 	logTicks
-	zero, least float64 // the place of 0 (0: none) and the least other value
+	zeroPosition, minNonzero float64 // zeroPosition is 0 if the axis has no tick for 0
 }
 
 // Ticks implements plot.Ticker.
-func (z zeroTicks) Ticks(low, high float64) []plot.Tick {
-	if z.zero == 0 {
+func (z logTicksWithZero) Ticks(low, high float64) []plot.Tick {
+	if z.zeroPosition == 0 {
 		return z.logTicks.Ticks(low, high)
 	}
-	ticks := []plot.Tick{{Value: z.zero, Label: "0"}}
-	for _, t := range z.logTicks.Ticks(z.least, high) {
-		if math.Log(t.Value/z.zero) < 0.08*math.Log(high/z.zero) {
-			t.Label = "" // it would lie over the 0
+	ticks := []plot.Tick{{Value: z.zeroPosition, Label: "0"}}
+	for _, t := range z.logTicks.Ticks(z.minNonzero, high) {
+		if math.Log(t.Value/z.zeroPosition) < 0.08*math.Log(high/z.zeroPosition) {
+			t.Label = "" // the label would overlap the label of 0
 		}
 		ticks = append(ticks, t)
 	}
 	return ticks
 }
 
-func (d *distribution) figure(set *result.Set, m *result.Metric) *Figure {
-	what := "everything observed in " + result.Counted(set.Replications, runOf(set))
+func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
+	description := "everything observed in " + result.Plural(set.Replications, runNoun(set))
 	if d.values != nil {
-		what = "one value a " + runOf(set) + ", " + result.Counted(len(d.values), runOf(set))
+		description = "one value a " + runNoun(set) + ", " + result.Plural(len(d.values), runNoun(set))
 	}
-	a := d.axis()
-	histogram, function := d.histogram(&a), d.function(&a)
+	a := d.buildAxis()
+	histogram, cdf := d.histogramPanel(&a), d.cdfPanel(&a)
 	return &Figure{
-		Name: "distribution-" + m.Name, Title: m.Name, Subtitle: what, Note: meaning(m.Name) + "; " + what,
+		Name: "distribution-" + m.Name, Title: m.Name, Subtitle: description, Note: metricDescription(m.Name) + "; " + description,
 		width: figureWidth, height: 300,
 		draw: func(c draw.Canvas) {
-			above, below := halves(histogram, function, c)
+			above, below := stackPanels(histogram, cdf, c)
 			histogram.Draw(above)
-			function.Draw(below)
+			cdf.Draw(below)
 		},
-		spots: func(c draw.Canvas) []spot {
-			above, below := halves(histogram, function, c)
-			return d.spots(&a, histogram, histogram.DataCanvas(above), function.DataCanvas(below))
+		tooltips: func(c draw.Canvas) []tooltip {
+			above, below := stackPanels(histogram, cdf, c)
+			return d.tooltips(&a, histogram, histogram.DataCanvas(above), cdf.DataCanvas(below))
 		},
 	}
 }
 
-// meaning is the catalogue's of a metric.
-func meaning(name string) string {
+// metricDescription returns the description of a metric from the metric catalogue.
+func metricDescription(name string) string {
 	base, _ := result.SplitName(name)
-	known, _ := scenario.MetricByName(base)
-	return known.Meaning
+	definition, _ := scenario.MetricByName(base)
+	return definition.Description
 }
 
-// halves lays the two panels above each other with their axes in line.
-func halves(above, below *plot.Plot, c draw.Canvas) (draw.Canvas, draw.Canvas) {
+// stackPanels returns the canvases for two panels stacked vertically with their axes aligned.
+func stackPanels(above, below *plot.Plot, c draw.Canvas) (draw.Canvas, draw.Canvas) {
 	parts := plot.Align([][]*plot.Plot{{above}, {below}}, draw.Tiles{Rows: 2, Cols: 1, PadY: vg.Points(6)}, c)
 	return parts[0][0], parts[1][0]
 }
 
-func (d *distribution) panel(a *valueAxis, label string) *plot.Plot {
-	p := panel()
+func (d *distribution) basePanel(a *valueAxis, label string) *plot.Plot {
+	p := newPanel()
 	p.Y.Label.Text = label
-	p.Y.Tick.Marker = linearTicks{fewTicks}
+	p.Y.Tick.Marker = linearTicks{narrowPanelTicks}
 	p.X.Tick.Marker, p.X.Label.Text = a.ticks, a.label
 	p.X.Min, p.X.Max = a.low, a.high
 	if a.logarithmic {
 		p.X.Scale = plot.LogScale{}
 	}
-	p.Add(grid())
+	p.Add(newGrid())
 	return p
 }
 
-// histogram is the upper panel.
-func (d *distribution) histogram(a *valueAxis) *plot.Plot {
-	p := d.panel(a, "share [%]")
+// histogramPanel returns the upper panel, which shows the percentage of observations in each bin.
+func (d *distribution) histogramPanel(a *valueAxis) *plot.Plot {
+	p := d.basePanel(a, "share [%]")
 	p.X.Label.Text = ""
-	b := &bars{colour: blue()}
-	for _, e := range d.edges {
-		b.edges = append(b.edges, a.place(e))
+	b := &histogramBars{colour: blue()}
+	for _, e := range d.binEdges {
+		b.edges = append(b.edges, a.position(e))
 	}
-	most := 0.0
-	for _, s := range d.shares {
-		b.shares = append(b.shares, 100*s)
-		most = max(most, 100*s)
+	maxHeight := 0.0
+	for _, s := range d.binFractions {
+		b.heights = append(b.heights, 100*s)
+		maxHeight = max(maxHeight, 100*s)
 	}
-	p.Y.Min, p.Y.Max = 0, most*1.08
+	p.Y.Min, p.Y.Max = 0, maxHeight*1.08
 	p.Add(b)
-	d.addLimits(a, p, true)
+	d.drawLimits(a, p, true)
 	return p
 }
 
-// function is the lower panel: the share of observations that a value is not below.
-func (d *distribution) function(a *valueAxis) *plot.Plot {
-	p := d.panel(a, "at most [%]")
+// cdfPanel returns the lower panel, which shows the percentage of observations at or below each
+// value.
+func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
+	p := d.basePanel(a, "at most [%]")
 	p.Y.Min, p.Y.Max = 0, 100
-	line := plotter.XYs{{X: a.place(d.edges[0]), Y: 0}}
+	line := plotter.XYs{{X: a.position(d.binEdges[0]), Y: 0}}
 	if d.values != nil {
 		n := float64(len(d.values))
 		for i, v := range d.values {
-			line = append(line, plotter.XY{X: a.place(v), Y: 100 * float64(i) / n}, plotter.XY{X: a.place(v), Y: 100 * float64(i+1) / n})
+			line = append(line, plotter.XY{X: a.position(v), Y: 100 * float64(i) / n}, plotter.XY{X: a.position(v), Y: 100 * float64(i+1) / n})
 		}
 	} else {
 		sum := 0.0
-		for i, s := range d.shares {
+		for i, s := range d.binFractions {
 			sum += s
-			if a.zero > 0 && i == 0 {
-				line = append(line, plotter.XY{X: a.zero, Y: 100 * sum})
+			if a.zeroPosition > 0 && i == 0 {
+				line = append(line, plotter.XY{X: a.zeroPosition, Y: 100 * sum})
 				continue
 			}
-			line = append(line, plotter.XY{X: a.place(d.edges[i+1]), Y: 100 * min(sum, 1)})
+			line = append(line, plotter.XY{X: a.position(d.binEdges[i+1]), Y: 100 * min(sum, 1)})
 		}
 	}
 	line = append(line, plotter.XY{X: a.high, Y: 100})
 	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}})
-	for i, q := range d.marked() {
+	for i, q := range d.markedQuantiles() {
 		p.Add(&verticalLine{
-			at: a.place(q.Value), words: percentileName(q.P) + " " + result.Quantity(q.Value, d.unit), level: i - len(d.marked()),
-			style: draw.LineStyle{Color: faint(), Width: 0.8, Dashes: []vg.Length{2, 2}},
+			x: a.position(q.Value), label: percentileName(q.P) + " " + result.FormatQuantity(q.Value, d.unit), labelRow: i - len(d.markedQuantiles()),
+			style: draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{2, 2}},
 		})
 	}
-	d.addLimits(a, p, false)
+	d.drawLimits(a, p, false)
 	return p
 }
 
-func (d *distribution) addLimits(a *valueAxis, p *plot.Plot, named bool) {
-	for i, l := range d.lines {
-		words := ""
-		if named {
-			words = l.words
+func (d *distribution) drawLimits(a *valueAxis, p *plot.Plot, withLabels bool) {
+	for i, l := range d.limits {
+		text := ""
+		if withLabels {
+			text = l.label
 		}
 		p.Add(&verticalLine{
-			at: a.place(l.at), words: words, level: i,
+			x: a.position(l.value), label: text, labelRow: i,
 			style: draw.LineStyle{Color: orange(), Width: 1.1, Dashes: []vg.Length{5, 2}},
 		})
 	}
 }
 
-// marked are the percentiles that have a line of their own.
-func (d *distribution) marked() []result.Quantile {
+// markedQuantiles returns the quantiles that are marked with a vertical line.
+func (d *distribution) markedQuantiles() []result.Quantile {
 	var out []result.Quantile
 	for _, q := range d.quantiles {
 		switch q.P {
 		case 0.5, 0.9, 0.99, 0.999:
 			out = append(out, q)
 		case 0.95:
-			if d.values != nil { // over replications there are no others
+			if d.values != nil { // per-replication metrics have no higher quantiles
 				out = append(out, q)
 			}
 		}
@@ -277,28 +278,29 @@ func (d *distribution) marked() []result.Quantile {
 
 func percentileName(p float64) string { return fmt.Sprintf("p%.5g", 100*p) }
 
-// spots tells what each bin holds.
-func (d *distribution) spots(a *valueAxis, p *plot.Plot, above, below draw.Canvas) []spot {
+// tooltips returns a tooltip for each histogram bin, with its range and its share of the
+// observations.
+func (d *distribution) tooltips(a *valueAxis, p *plot.Plot, above, below draw.Canvas) []tooltip {
 	x, _ := p.Transforms(&above)
-	var out []spot
+	var out []tooltip
 	sum := 0.0
-	for i, share := range d.shares {
+	for i, share := range d.binFractions {
 		sum += share
-		low, high := d.edges[i], d.edges[i+1]
-		box := vg.Rectangle{Min: vg.Point{X: x(a.place(low)), Y: below.Min.Y}, Max: vg.Point{X: x(a.place(high)), Y: above.Max.Y}}
+		low, high := d.binEdges[i], d.binEdges[i+1]
+		box := vg.Rectangle{Min: vg.Point{X: x(a.position(low)), Y: below.Min.Y}, Max: vg.Point{X: x(a.position(high)), Y: above.Max.Y}}
 		if box.Max.X-box.Min.X < 3 {
 			middle := (box.Min.X + box.Max.X) / 2
 			box.Min.X, box.Max.X = middle-1.5, middle+1.5
 		}
-		span := result.QuantityInterval(result.Interval{Low: low, High: high}, d.unit)
-		if a.zero > 0 && i == 0 {
+		span := result.FormatInterval(result.Interval{Low: low, High: high}, d.unit)
+		if a.zeroPosition > 0 && i == 0 {
 			span, high = "exactly 0", 0
 		}
-		words := []string{
-			span + ": " + result.Percent(share),
-			"at most " + result.Quantity(high, d.unit) + ": " + result.Percent(min(sum, 1)),
+		text := []string{
+			span + ": " + result.FormatPercent(share),
+			"at most " + result.FormatQuantity(high, d.unit) + ": " + result.FormatPercent(min(sum, 1)),
 		}
-		out = append(out, spot{box, strings.Join(words, "\n")})
+		out = append(out, tooltip{box, strings.Join(text, "\n")})
 	}
 	return out
 }

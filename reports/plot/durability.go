@@ -12,206 +12,211 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Durability draws how durable years are with one value after another, and what that costs: latency, time
-// in which writes wait, and money. Nil where these are no years, or all alike.
+// Durability plots the durability of each option in a yearly-model comparison next to its costs:
+// latency, write unavailability and price. It returns nil if the runs are not from the yearly model
+// or do not differ.
 func Durability(t *vary.Table) *Figure {
-	d := &durability{names: make([]string, len(t.Runs))}
+	d := &durabilityChart{optionNames: make([]string, len(t.Runs))}
 	for i := range t.Runs {
 		if t.Runs[i].Set.Years == nil {
 			return nil
 		}
-		if d.names[i] = t.Name(i); len(t.Keys) == 1 {
-			d.names[i] = t.Heading() + " " + d.names[i]
+		if d.optionNames[i] = t.Name(i); len(t.Keys) == 1 {
+			d.optionNames[i] = t.NameHeading() + " " + d.optionNames[i]
 		}
 	}
-	for _, s := range scales() {
-		s.values = make([]weighed, len(t.Runs))
+	for _, s := range tradeOffColumns() {
+		s.estimates = make([]estimate, len(t.Runs))
 		s.low, s.high = math.Inf(1), math.Inf(-1)
 		for i := range t.Runs {
-			at := s.of(&t.Runs[i])
-			s.values[i] = at
+			at := s.valueOf(&t.Runs[i])
+			s.estimates[i] = at
 			for _, v := range []float64{at.Low, at.High} {
 				if !math.IsNaN(v) {
 					s.low, s.high = min(s.low, v), max(s.high, v)
 				}
 			}
 		}
-		if s.low < s.high { // what is the same for all is nothing to weigh
-			d.scales = append(d.scales, s)
+		if s.low < s.high { // omit a column in which all options are equal
+			d.columns = append(d.columns, s)
 		}
 	}
-	if len(d.scales) == 0 {
+	if len(d.columns) == 0 {
 		return nil
 	}
 	f := &Figure{
 		Name: "durability", Title: "How durable, and at what price",
 		Note:  "Further right is better, in each column; a line to the edge means at least so much.",
-		width: figureWidth, height: vg.Length(88 + settingHeight*len(d.names)),
-		keys: []key{dotKey("a setting", settingDot()), lineKey("95 % interval", blue())},
-		draw: d.draw, spots: d.spots,
+		width: figureWidth, height: vg.Length(88 + optionRowHeight*len(d.optionNames)),
+		legendEntries: []legendEntry{dotLegend("a setting", optionDot()), lineLegend("95 % interval", blue())},
+		draw:          d.draw, tooltips: d.tooltips,
 	}
 	return f
 }
 
 const (
-	// settingHeight is the height of a setting, in points: its name, and below it its values.
-	settingHeight = 29
-	scaleGap      = 16 // between columns
+	// optionRowHeight is the height, in points, of one option's row, which holds its name above its
+	// markers.
+	optionRowHeight = 29
+	columnGap       = 16 // horizontal space between columns, in points
 )
 
-func settingDot() draw.GlyphStyle {
+func optionDot() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: blue(), Radius: 3, Shape: draw.CircleGlyph{}}
 }
 
-// A durability is a line for each setting, and a column for each thing to weigh.
-type durability struct {
-	names  []string
-	scales []scale
+// A durabilityChart has one row for each option and one column for each quantity being traded off.
+type durabilityChart struct {
+	optionNames []string
+	columns     []tradeOffColumn
 }
 
-// A weighed is a value with its interval; NaN where it is not known, as where nothing is lost in any incident.
-type weighed struct {
+// An estimate is a mean with its confidence interval. Unknown parts are NaN, for example when no
+// incident lost any records.
+type estimate struct {
 	mean float64
 	result.Interval
 }
 
-// A scale is something to weigh.
-type scale struct {
-	title     string
-	unit      string
-	less      bool // is better, and stands at the right
-	of        func(*vary.Run) weighed
-	values    []weighed
-	low, high float64
+// A tradeOffColumn is one quantity in the durability chart, with its value for each option.
+type tradeOffColumn struct {
+	title         string
+	unit          string
+	lowerIsBetter bool // reverses the axis, so better is always to the right
+	valueOf       func(*vary.Run) estimate
+	estimates     []estimate
+	low, high     float64
 }
 
-func scales() []scale {
-	exactly := func(v float64) weighed {
+func tradeOffColumns() []tradeOffColumn {
+	exactly := func(v float64) estimate {
 		if v == 0 {
 			v = math.NaN()
 		}
-		return weighed{v, result.Interval{Low: v, High: v}}
+		return estimate{v, result.Interval{Low: v, High: v}}
 	}
-	return []scale{
-		{title: "nines", of: func(r *vary.Run) weighed {
+	return []tradeOffColumn{
+		{title: "nines", valueOf: func(r *vary.Run) estimate {
 			m, _ := r.Set.Metric("durability.acked.nines")
-			if unknown := math.NaN(); !vary.Heard(r) {
-				return weighed{unknown, result.Interval{Low: unknown, High: unknown}}
+			if unknown := math.NaN(); !vary.HasCompleteLossCounts(r) {
+				return estimate{unknown, result.Interval{Low: unknown, High: unknown}}
 			}
-			return weighed{m.Mean, m.CI95}
+			return estimate{m.Mean, m.CI95}
 		}},
-		{title: "p99 latency", unit: "s", less: true, of: func(r *vary.Run) weighed { return exactly(r.Set.Years.Latency.P99) }},
-		{title: "writes wait", unit: "s", less: true, of: func(r *vary.Run) weighed {
+		{title: "p99 latency", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.Run) estimate { return exactly(r.Set.Years.Latency.P99) }},
+		{title: "writes wait", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.Run) estimate {
 			m, _ := r.Set.Metric("produce.availability")
 			year := scenario.Year.Seconds()
-			return weighed{(1 - m.Mean) * year, result.Interval{Low: (1 - m.CI95.High) * year, High: (1 - m.CI95.Low) * year}}
+			return estimate{(1 - m.Mean) * year, result.Interval{Low: (1 - m.CI95.High) * year, High: (1 - m.CI95.Low) * year}}
 		}},
-		{title: "USD per month", less: true, of: func(r *vary.Run) weighed { return exactly(r.Price) }},
+		{title: "USD per month", lowerIsBetter: true, valueOf: func(r *vary.Run) estimate { return exactly(r.MonthlyPrice) }},
 	}
 }
 
-// column is where a scale's values stand.
-func (d *durability) column(c draw.Canvas, i int) (left, right vg.Length) {
-	each := (c.Max.X - c.Min.X) / vg.Length(len(d.scales))
-	left = c.Min.X + each*vg.Length(i)
-	return left + scaleGap/2, left + each - scaleGap/2
+// columnBounds returns the left and right edges of column i.
+func (d *durabilityChart) columnBounds(c draw.Canvas, i int) (left, right vg.Length) {
+	width := (c.Max.X - c.Min.X) / vg.Length(len(d.columns))
+	left = c.Min.X + width*vg.Length(i)
+	return left + columnGap/2, left + width - columnGap/2
 }
 
-// place is where a value stands in its column.
-func (s *scale) place(v float64, left, right vg.Length) vg.Length {
+// position returns the x coordinate of a value within its column.
+func (s *tradeOffColumn) position(v float64, left, right vg.Length) vg.Length {
 	share := 0.5
 	if s.high > s.low {
 		share = (v - s.low) / (s.high - s.low)
 	}
-	if s.less {
+	if s.lowerIsBetter {
 		share = 1 - share
 	}
 	return left + vg.Length(share)*(right-left)
 }
 
-// top is where a setting begins, below the heads, and values how far below that its values are.
-func (d *durability) top(c draw.Canvas, setting int) vg.Length {
-	return c.Max.Y - 2*labelSize - 8 - vg.Length(settingHeight*setting)
+// rowTop returns the y coordinate of the top of an option's row, below the column headings. The
+// row's markers are drawn markerOffset points lower.
+func (d *durabilityChart) rowTop(c draw.Canvas, row int) vg.Length {
+	return c.Max.Y - 2*labelSize - 8 - vg.Length(optionRowHeight*row)
 }
 
-const values = 20
+const markerOffset = 20
 
-func (d *durability) draw(c draw.Canvas) {
-	name, end := sans(labelSize, ink(), false), sans(tickSize-1, faint(), false)
-	for i := range d.names {
-		y := d.top(c, i)
-		c.StrokeLine2(draw.LineStyle{Color: hair(), Width: 0.4}, c.Min.X, y, c.Max.X, y)
-		c.FillText(name, vg.Point{X: c.Min.X, Y: y - 3}, fitted(name, d.names[i], c.Max.X-c.Min.X))
+func (d *durabilityChart) draw(c draw.Canvas) {
+	name, end := textStyle(labelSize, textColour(), false), textStyle(tickSize-1, mutedColour(), false)
+	for i := range d.optionNames {
+		y := d.rowTop(c, i)
+		c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, c.Min.X, y, c.Max.X, y)
+		c.FillText(name, vg.Point{X: c.Min.X, Y: y - 3}, ellipsize(name, d.optionNames[i], c.Max.X-c.Min.X))
 	}
-	for i := range d.scales {
-		s := &d.scales[i]
-		left, right := d.column(c, i)
-		head := sans(labelSize-0.5, ink(), true)
+	for i := range d.columns {
+		s := &d.columns[i]
+		left, right := d.columnBounds(c, i)
+		head := textStyle(labelSize-0.5, textColour(), true)
 		head.XAlign = draw.XCenter
 		c.FillText(head, vg.Point{X: (left + right) / 2, Y: c.Max.Y}, s.title)
 		worst, best := s.low, s.high
-		if s.less {
+		if s.lowerIsBetter {
 			worst, best = best, worst
 		}
 		if worst != best {
-			c.FillText(end, vg.Point{X: left - scaleGap/2 + 2, Y: c.Max.Y - labelSize - 3}, shortQuantity(worst, s.unit))
+			c.FillText(end, vg.Point{X: left - columnGap/2 + 2, Y: c.Max.Y - labelSize - 3}, formatShortQuantity(worst, s.unit))
 		}
 		last := end
 		last.XAlign = draw.XRight
-		c.FillText(last, vg.Point{X: right + scaleGap/2 - 2, Y: c.Max.Y - labelSize - 3}, shortQuantity(best, s.unit))
-		for k, v := range s.values {
-			d.dot(c, s, v, left, right, d.top(c, k)-values)
+		c.FillText(last, vg.Point{X: right + columnGap/2 - 2, Y: c.Max.Y - labelSize - 3}, formatShortQuantity(best, s.unit))
+		for k, v := range s.estimates {
+			d.drawEstimate(c, s, v, left, right, d.rowTop(c, k)-markerOffset)
 		}
 	}
 }
 
-// dot draws a value: one of which only an end is known is an arrow that points to where it may be.
-func (d *durability) dot(c draw.Canvas, s *scale, v weighed, left, right, y vg.Length) {
+// drawEstimate draws an estimate as a dot with its interval. If only the lower bound is known, it
+// draws a line from that bound to the edge of the column.
+func (d *durabilityChart) drawEstimate(c draw.Canvas, s *tradeOffColumn, v estimate, left, right, y vg.Length) {
 	switch {
 	case math.IsNaN(v.Low):
 	case math.IsNaN(v.High):
-		at := s.place(v.Low, left, right)
+		at := s.position(v.Low, left, right)
 		style := draw.LineStyle{Color: blue(), Width: 1.6}
 		c.StrokeLine2(style, at, y-3.5, at, y+3.5)
-		c.StrokeLine2(style, at, y, right+scaleGap/2-2, y)
+		c.StrokeLine2(style, at, y, right+columnGap/2-2, y)
 	default:
-		low, high := s.place(v.Low, left, right), s.place(v.High, left, right)
+		low, high := s.position(v.Low, left, right), s.position(v.High, left, right)
 		c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, low, y, high, y)
-		c.DrawGlyph(settingDot(), vg.Point{X: s.place(v.mean, left, right), Y: y})
+		c.DrawGlyph(optionDot(), vg.Point{X: s.position(v.mean, left, right), Y: y})
 	}
 }
 
-// shortQuantity has two digits, as there is little room.
-func shortQuantity(v float64, unit string) string {
-	m := measureFor(unit, v)
+// formatShortQuantity formats a value with its unit and only two significant digits, to save space.
+func formatShortQuantity(v float64, unit string) string {
+	m := displayUnitFor(unit, v)
 	v *= m.scale
 	if v != 0 {
 		step := math.Pow(10, math.Floor(math.Log10(math.Abs(v)))-1)
 		v = math.Round(v/step) * step
 	}
-	return strings.TrimSpace(result.Number(v) + " " + m.name)
+	return strings.TrimSpace(result.FormatNumber(v) + " " + m.name)
 }
 
-// spots tell a setting's values.
-func (d *durability) spots(c draw.Canvas) []spot {
-	var all []spot
-	for i, name := range d.names {
-		words := []string{name}
-		for k := range d.scales {
-			s := &d.scales[k]
-			v, interval := &s.values[i], result.QuantityInterval(s.values[i].Interval, s.unit)
+// tooltips returns a tooltip for each option, listing its values.
+func (d *durabilityChart) tooltips(c draw.Canvas) []tooltip {
+	var all []tooltip
+	for i, name := range d.optionNames {
+		lines := []string{name}
+		for k := range d.columns {
+			s := &d.columns[k]
+			v, interval := &s.estimates[i], result.FormatInterval(s.estimates[i].Interval, s.unit)
 			switch {
 			case interval == "":
 				interval = "not known"
 			case v.Low == v.High:
-				interval = result.Quantity(v.mean, s.unit)
+				interval = result.FormatQuantity(v.mean, s.unit)
 			case !math.IsNaN(v.High):
-				interval = result.Quantity(v.mean, s.unit) + " (" + interval + ")"
+				interval = result.FormatQuantity(v.mean, s.unit) + " (" + interval + ")"
 			}
-			words = append(words, s.title+" "+interval)
+			lines = append(lines, s.title+" "+interval)
 		}
-		y := d.top(c, i)
-		all = append(all, spot{vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: y - settingHeight}, Max: vg.Point{X: c.Max.X, Y: y}}, strings.Join(words, "\n")})
+		y := d.rowTop(c, i)
+		all = append(all, tooltip{vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: y - optionRowHeight}, Max: vg.Point{X: c.Max.X, Y: y}}, strings.Join(lines, "\n")})
 	}
 	return all
 }

@@ -13,26 +13,26 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A faultMark is a fault on a time line: a dashed line where it begins, a tint
-// while it lasts, and its kind.
+// A faultMark shows a fault on a time chart: a dashed line at its start, shading while it lasts,
+// and a label with its kind.
 type faultMark struct {
-	at, end float64 // s; end is infinite where it never heals
-	kind    string
-	words   string // the kind, and whom it hits
-	level   int    // from the top, so that words do not lie over each other
-	alert   bool   // it is no fault, but when an alert fires
+	start, end  float64 // in seconds; end is infinite if the fault never heals
+	kind        string
+	description string // the fault's kind and target
+	labelRow    int    // counted from the top, to keep labels from overlapping
+	isAlert     bool   // marks a firing alert rather than a fault
 }
 
-// faultLevels is how many marks stand below each other.
-const faultLevels = 4
+// maxLabelRows is the number of rows over which fault labels are staggered.
+const maxLabelRows = 4
 
 func faultMarks(faults []result.Fault) []*faultMark {
 	var out []*faultMark
 	for i := range faults {
 		f := &faults[i]
-		mark := &faultMark{at: f.At.Seconds(), end: math.Inf(1), words: f.Words, level: i % faultLevels}
+		mark := &faultMark{start: f.At.Seconds(), end: math.Inf(1), description: f.Words, labelRow: i % maxLabelRows}
 		mark.kind, _, _ = strings.Cut(f.Words, ":")
-		if f.Until != result.NotHealed {
+		if f.Until != result.NoEndTime {
 			mark.end = f.Until.Seconds()
 		}
 		out = append(out, mark)
@@ -40,18 +40,19 @@ func faultMarks(faults []result.Fault) []*faultMark {
 	return out
 }
 
-// alertMarks are the first few alerts that a fault sets off, each at its median time. What comes at random has no time of its own.
+// alertMarks returns markers for the first few alerts that a fault triggers, each at its median
+// firing time. It returns nil if the scenario has random faults, which have no fixed time.
 func alertMarks(set *result.Set) (marks []*faultMark) {
 	faults := set.About.Faults
 	if len(faults) == 0 || len(set.About.Random) > 0 {
 		return nil
 	}
 	first := slices.MinFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.At, b.At) }).At.Seconds()
-	fired := slices.DeleteFunc(result.ByName(set.Alerts), func(a result.Alert) bool { return a.Blind || !a.After.P50.Known() })
+	fired := slices.DeleteFunc(result.MergeAlertsByName(set.Alerts), func(a result.Alert) bool { return a.Blind || !a.After.P50.Known() })
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(a.After.P50, b.After.P50) })
-	for i, a := range fired[:min(len(fired), faultLevels)] {
+	for i, a := range fired[:min(len(fired), maxLabelRows)] {
 		marks = append(marks, &faultMark{
-			at: first + float64(a.After.P50), end: math.Inf(1), kind: a.Rule, words: "the alert " + a.Rule, level: min(len(faults), faultLevels) + i, alert: true,
+			start: first + float64(a.After.P50), end: math.Inf(1), kind: a.Rule, description: "the alert " + a.Rule, labelRow: min(len(faults), maxLabelRows) + i, isAlert: true,
 		})
 	}
 	return marks
@@ -59,46 +60,45 @@ func alertMarks(set *result.Set) (marks []*faultMark) {
 
 // Plot implements plot.Plotter.
 func (f *faultMark) Plot(c draw.Canvas, p *plot.Plot) {
-	if f.at > p.X.Max {
+	if f.start > p.X.Max {
 		return
 	}
 	x, _ := p.Transforms(&c)
-	at := x(f.at)
+	at := x(f.start)
 	if f.end <= p.X.Max {
-		c.SetColor(mauve())
+		c.SetColor(faultShade())
 		c.Fill(vg.Rectangle{Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: x(f.end), Y: c.Max.Y}}.Path())
 	}
 	colour, dash := violet(), vg.Length(3)
-	if f.alert {
-		colour, dash = ink(), 1
+	if f.isAlert {
+		colour, dash = textColour(), 1
 	}
 	c.StrokeLine2(draw.LineStyle{Color: colour, Width: 1, Dashes: []vg.Length{dash, 2}}, at, c.Min.Y, at, c.Max.Y)
-	style := sans(tickSize, colour, false)
+	style := textStyle(tickSize, colour, false)
 	left := at + 3
 	if width := style.Width(f.kind); left+width > c.Max.X {
 		left = max(at-3-width, c.Min.X)
 	}
-	label(c, style, vg.Point{X: left, Y: c.Max.Y - vg.Length(1+10*f.level)}, f.kind)
+	drawLabel(c, style, vg.Point{X: left, Y: c.Max.Y - vg.Length(1+10*f.labelRow)}, f.kind)
 }
 
-// label writes a text on a little paper of its own, so that it can be read above
-// lines.
-func label(c draw.Canvas, style draw.TextStyle, at vg.Point, words string) {
-	c.SetColor(ground())
+// drawLabel draws text on a translucent background, so that it stays legible on top of lines.
+func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
+	c.SetColor(labelBackground())
 	c.Fill(vg.Rectangle{
-		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size}, Max: vg.Point{X: at.X + style.Width(words) + 1, Y: at.Y + 1},
+		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size}, Max: vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1},
 	}.Path())
-	c.FillText(style, at, words)
+	c.FillText(style, at, text)
 }
 
-// says is what the mark says of an instant: its beginning in the step before it, or
-// that it lasts.
-func (f *faultMark) says(at, step float64) string {
+// describeEventAt returns tooltip text if the fault began or ended within the step before at, and
+// "" otherwise.
+func (f *faultMark) describeEventAt(at, step float64) string {
 	switch {
-	case f.at > at-step && f.at <= at:
-		return f.words + " begins at " + result.Quantity(f.at, "s")
+	case f.start > at-step && f.start <= at:
+		return f.description + " begins at " + result.FormatQuantity(f.start, "s")
 	case f.end > at-step && f.end <= at:
-		return f.words + " ends at " + result.Quantity(f.end, "s")
+		return f.description + " ends at " + result.FormatQuantity(f.end, "s")
 	}
 	return ""
 }

@@ -12,21 +12,21 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// Scenario draws everything about one scenario: an overview of what counts, a time
-// line for each series, and a figure for each metric that both sides observed and
-// that could have come out otherwise.
-func Scenario(s *verify.Scenario) []*Figure {
+// VerificationFigures returns all figures that compare a scenario's predictions with its
+// measurements: an overview of the rows that count toward the verdict, a time chart for each
+// series, and a figure for each non-deterministic metric that both sides observed.
+func VerificationFigures(s *verify.Scenario) []*Figure {
 	var figures []*Figure
 	if f := Overview(s); f != nil {
 		figures = append(figures, f)
 	}
-	figures = append(figures, TimeLines(s)...)
+	figures = append(figures, VerificationTimeCharts(s)...)
 	for i := 0; i < len(s.Rows); {
 		n := i + 1
 		for n < len(s.Rows) && s.Rows[n].Metric == s.Rows[i].Metric {
 			n++
 		}
-		if f := Metric(s, s.Rows[i:n]); f != nil {
+		if f := MetricFigure(s, s.Rows[i:n]); f != nil {
 			figures = append(figures, f)
 		}
 		i = n
@@ -34,27 +34,27 @@ func Scenario(s *verify.Scenario) []*Figure {
 	return figures
 }
 
-// Metric draws the rows of one metric. It returns nil where they show nothing:
-// they are certain, or the same numbers as others, or shares of repetitions.
-func Metric(s *verify.Scenario, rows []verify.Row) *Figure {
-	shows := func(r verify.Row) bool { return r.Counted || informative(&r) }
-	if !slices.ContainsFunc(rows, shows) {
+// MetricFigure plots the verification rows of one metric. It returns nil if the rows are not worth
+// plotting because they are deterministic, duplicate other rows, or are fractions of repetitions.
+func MetricFigure(s *verify.Scenario, rows []verify.Row) *Figure {
+	isShown := func(r verify.Row) bool { return r.Counted || isWorthPlotting(&r) }
+	if !slices.ContainsFunc(rows, isShown) {
 		return nil
 	}
 	var panels []*plot.Plot
 	repetitions := 0
 	for i := range rows {
-		panels = append(panels, samplePanel(&rows[i]))
+		panels = append(panels, predictionPanel(&rows[i]))
 		repetitions = max(repetitions, rows[i].Values)
 	}
 	first := &rows[0]
 	f := &Figure{
 		Name: first.Metric, Title: first.Metric,
 		Subtitle: fmt.Sprintf("%s; %s predicted, %s measured", s.Name,
-			result.Counted(first.Observed, "run"), result.Counted(repetitions, "repetition")),
+			result.Plural(first.Observed, "run"), result.Plural(repetitions, "repetition")),
 		width: figureWidth, height: 270,
-		keys: []key{
-			lineKey("predicted", blue()), areaKey("95 % interval for one repetition", sky()), dotKey("measured", measuredDot()),
+		legendEntries: []legendEntry{
+			lineLegend("predicted", blue()), areaLegend("95 % interval for one repetition", bandBlue()), dotLegend("measured", measuredDot()),
 		},
 	}
 	if len(panels) == 1 {
@@ -62,10 +62,10 @@ func Metric(s *verify.Scenario, rows []verify.Row) *Figure {
 		return f
 	}
 	f.height = 370
-	pooled := pooledPanel(s.Picture, first.Metric)
+	pooled := pooledPanel(s.PlotData, first.Metric)
 	if pooled != nil {
 		f.height = 570
-		f.keys = append(f.keys, lineKey("measured, pooled", orange(), 5, 2))
+		f.legendEntries = append(f.legendEntries, lineLegend("measured, pooled", orange(), 5, 2))
 	}
 	f.draw = func(c draw.Canvas) {
 		below := c
@@ -76,21 +76,21 @@ func Metric(s *verify.Scenario, rows []verify.Row) *Figure {
 			pooled.Draw(above)
 			below.Max.Y = middle - 8
 		}
-		tile(below, panels)
+		drawPanelGrid(below, panels)
 	}
 	return f
 }
 
-// informative reports whether a row that does not count is worth a figure: that
-// of a total which is not the same in every replication.
-func informative(r *verify.Row) bool {
+// isWorthPlotting reports whether a row that does not count toward the verdict still gets a figure.
+// It must be an informational, unlabeled metric that varies between replications.
+func isWorthPlotting(r *verify.Row) bool {
 	_, labels := result.SplitName(r.Metric)
 	n := len(r.Quantiles)
 	return r.Reason == "informational" && labels == "" && n > 0 && r.Quantiles[0].Value < r.Quantiles[n-1].Value
 }
 
-// tile draws four plots, two in a line, with their axes in line.
-func tile(c draw.Canvas, panels []*plot.Plot) {
+// drawPanelGrid draws four panels in a 2×2 grid with aligned axes.
+func drawPanelGrid(c draw.Canvas, panels []*plot.Plot) {
 	rows := [][]*plot.Plot{panels[:2], panels[2:4]}
 	tiles := draw.Tiles{Rows: 2, Cols: 2, PadX: vg.Points(10), PadY: vg.Points(10)}
 	for i, line := range plot.Align(rows, tiles, c) {

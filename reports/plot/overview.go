@@ -12,10 +12,10 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// Overview draws where the measured values of every row that counts lie, relative
-// to its prediction interval. It returns nil when no row counts.
+// Overview plots the measured values of every row that counts toward the verdict, relative to the
+// row's prediction interval. It returns nil if no row counts.
 func Overview(s *verify.Scenario) *Figure {
-	o := overview{}
+	o := overviewChart{}
 	for i := range s.Rows {
 		if s.Rows[i].Counted {
 			o.rows = append(o.rows, &s.Rows[i])
@@ -28,72 +28,73 @@ func Overview(s *verify.Scenario) *Figure {
 		Name: "overview", Title: s.Name + ": " + string(s.Verdict),
 		Subtitle: fmt.Sprintf("%d of %d measured values inside their 95 %% interval; all drawn equally wide",
 			s.Summary.Covered, s.Summary.Values),
-		width: figureWidth, height: vg.Length(128 + lineHeight*len(o.rows)),
-		keys: []key{
-			areaKey("95 % interval for one repetition", sky()), lineKey("predicted median", blue()),
-			dotKey("measured, inside", insideDot()), dotKey("outside", outsideDot()), dotKey("farther outside", farDot()),
+		width: figureWidth, height: vg.Length(128 + overviewRowHeight*len(o.rows)),
+		legendEntries: []legendEntry{
+			areaLegend("95 % interval for one repetition", bandBlue()), lineLegend("predicted median", blue()),
+			dotLegend("measured, inside", insideDot()), dotLegend("outside", outsideDot()), dotLegend("farther outside", offScaleDot()),
 		},
 		draw: o.draw,
 	}
 	return f
 }
 
-// lineHeight is the height of a row, in points: its words and, below them, its
-// interval.
-const lineHeight = 27
+// overviewRowHeight is the height of one row, in points, including its text and the interval below
+// it.
+const overviewRowHeight = 27
 
-// An overview is the rows under each other.
-type overview struct {
+// An overviewChart draws verification rows one below the other.
+type overviewChart struct {
 	rows []*verify.Row
 }
 
 func insideDot() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: ink(), Radius: 2.2, Shape: draw.CircleGlyph{}}
+	return draw.GlyphStyle{Color: textColour(), Radius: 2.2, Shape: draw.CircleGlyph{}}
 }
 
 func outsideDot() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: orange(), Radius: 2.8, Shape: draw.BoxGlyph{}}
 }
 
-func farDot() draw.GlyphStyle {
+func offScaleDot() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: orange(), Radius: 3.6, Shape: draw.PyramidGlyph{}}
 }
 
-// The overview's axis counts half widths of the interval from its middle, and
-// shows so many of them to each side.
-const farthest = 3.0
+// overviewAxisLimit is how far the overview's axis extends on each side of the interval's midpoint,
+// in half-widths of the interval.
+const overviewAxisLimit = 3.0
 
-// draw writes each row: its name and figures, and below them the interval with dots.
-func (o *overview) draw(c draw.Canvas) {
-	name, figure := sans(labelSize, ink(), false), sans(labelSize-0.5, faint(), false)
+// draw draws each row's name and values, and below them its prediction interval with a dot for each
+// measurement.
+func (o *overviewChart) draw(c draw.Canvas) {
+	name, figure := textStyle(labelSize, textColour(), false), textStyle(labelSize-0.5, mutedColour(), false)
 	x := func(v float64) vg.Length {
-		return c.Min.X + (c.Max.X-c.Min.X)*vg.Length((v+farthest)/(2*farthest))
+		return c.Min.X + (c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimit)/(2*overviewAxisLimit))
 	}
-	head := sans(labelSize-0.5, faint(), true)
+	head := textStyle(labelSize-0.5, mutedColour(), true)
 	head.XAlign = draw.XRight
 	c.FillText(head, vg.Point{X: c.Max.X, Y: c.Max.Y}, "interval → measured median")
-	top := c.Max.Y - lineHeight/2
-	bottom := top - vg.Length(lineHeight*len(o.rows))
+	top := c.Max.Y - overviewRowHeight/2
+	bottom := top - vg.Length(overviewRowHeight*len(o.rows))
 	for i, r := range o.rows {
-		y := top - vg.Length(lineHeight*i)
-		words := wordsOf(r)
-		c.FillText(name, vg.Point{X: c.Min.X, Y: y}, fitted(name, r.Title(), c.Max.X-c.Min.X-figure.Width(words)-8))
+		y := top - vg.Length(overviewRowHeight*i)
+		text := describeRow(r)
+		c.FillText(name, vg.Point{X: c.Min.X, Y: y}, ellipsize(name, r.Title(), c.Max.X-c.Min.X-figure.Width(text)-8))
 		right := figure
 		right.XAlign = draw.XRight
-		c.FillText(right, vg.Point{X: c.Max.X, Y: y}, words)
+		c.FillText(right, vg.Point{X: c.Max.X, Y: y}, text)
 		middle := y - labelSize - 8
-		for v := -farthest; v <= farthest; v++ {
-			c.StrokeLine2(draw.LineStyle{Color: hair(), Width: 0.4}, x(v), middle-5, x(v), middle+5)
+		for v := -overviewAxisLimit; v <= overviewAxisLimit; v++ {
+			c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, x(v), middle-5, x(v), middle+5)
 		}
 		o.drawRow(c, r, x, middle)
 	}
-	foot := sans(tickSize, faint(), false)
+	foot := textStyle(tickSize, mutedColour(), false)
 	foot.XAlign = draw.XCenter
 	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3}, "half widths of the interval from its middle, −3 … 3")
 }
 
-// fitted cuts the middle out of a text that is wider than there is room.
-func fitted(style draw.TextStyle, text string, width vg.Length) string {
+// ellipsize replaces the middle of text with an ellipsis if the text is wider than width.
+func ellipsize(style draw.TextStyle, text string, width vg.Length) string {
 	runes := []rune(text)
 	for n := len(runes); style.Width(text) > width && n > 2; n-- {
 		text = string(runes[:n/2]) + "…" + string(runes[len(runes)-n/2:])
@@ -101,10 +102,10 @@ func fitted(style draw.TextStyle, text string, width vg.Length) string {
 	return text
 }
 
-func (o *overview) drawRow(c draw.Canvas, r *verify.Row, x func(float64) vg.Length, y vg.Length) {
+func (o *overviewChart) drawRow(c draw.Canvas, r *verify.Row, x func(float64) vg.Length, y vg.Length) {
 	low, high := float64(r.Low), float64(r.High)
 	middle, half := (low+high)/2, (high-low)/2
-	place := func(v float64) float64 {
+	position := func(v float64) float64 {
 		switch {
 		case half > 0:
 			return (v - middle) / half
@@ -113,14 +114,14 @@ func (o *overview) drawRow(c draw.Canvas, r *verify.Row, x func(float64) vg.Leng
 		}
 		return math.Copysign(math.Inf(1), v-middle)
 	}
-	c.SetColor(sky())
+	c.SetColor(bandBlue())
 	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
-	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(place(float64(r.Median))), y-4.5, x(place(float64(r.Median))), y+4.5)
-	for _, v := range measuredOf(r) {
-		at, style := place(v), insideDot()
+	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(position(float64(r.Median))), y-4.5, x(position(float64(r.Median))), y+4.5)
+	for _, v := range measuredValues(r) {
+		at, style := position(v), insideDot()
 		switch {
-		case math.Abs(at) > farthest:
-			at, style = math.Copysign(farthest, at), farDot()
+		case math.Abs(at) > overviewAxisLimit:
+			at, style = math.Copysign(overviewAxisLimit, at), offScaleDot()
 		case v < low || v > high:
 			style = outsideDot()
 		}
@@ -128,31 +129,31 @@ func (o *overview) drawRow(c draw.Canvas, r *verify.Row, x func(float64) vg.Leng
 	}
 }
 
-// wordsOf are a row's figures.
-func wordsOf(r *verify.Row) string {
-	return r.Interval() + " → " + result.Quantity(float64(r.MeasuredMedian), r.Unit)
+// describeRow formats a row's prediction interval and measured median.
+func describeRow(r *verify.Row) string {
+	return r.FormatInterval() + " → " + result.FormatQuantity(float64(r.MeasuredMedian), r.Unit)
 }
 
-// bandBetween fills what lies between two lines over the same places.
-type bandBetween struct {
-	at        []float64
-	low, high []float64
-	fill      func(c draw.Canvas)
+// A rangeBand fills the area between a lower and an upper line that share their x values.
+type rangeBand struct {
+	xs            []float64
+	low, high     []float64
+	setFillColour func(c draw.Canvas)
 }
 
-// Plot implements plot.Plotter: it fills each stretch of places that have values.
-func (b *bandBetween) Plot(c draw.Canvas, p *plot.Plot) {
+// Plot implements plot.Plotter. It fills each contiguous range of points that have values.
+func (b *rangeBand) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	b.fill(c)
-	for i := 0; i < len(b.at); {
+	b.setFillColour(c)
+	for i := 0; i < len(b.xs); {
 		if math.IsNaN(b.low[i]) {
 			i++
 			continue
 		}
 		n := i
 		var path vg.Path
-		for ; n < len(b.at) && !math.IsNaN(b.low[n]); n++ {
-			point := vg.Point{X: x(b.at[n]), Y: y(b.high[n])}
+		for ; n < len(b.xs) && !math.IsNaN(b.low[n]); n++ {
+			point := vg.Point{X: x(b.xs[n]), Y: y(b.high[n])}
 			if n == i {
 				path.Move(point)
 			} else {
@@ -160,7 +161,7 @@ func (b *bandBetween) Plot(c draw.Canvas, p *plot.Plot) {
 			}
 		}
 		for k := n - 1; k >= i; k-- {
-			path.Line(vg.Point{X: x(b.at[k]), Y: y(b.low[k])})
+			path.Line(vg.Point{X: x(b.xs[k]), Y: y(b.low[k])})
 		}
 		path.Close()
 		c.Fill(path)

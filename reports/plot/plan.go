@@ -9,64 +9,65 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A Limit is what a broker's resource sustains. Its load is Idle, and Each for each byte/s of
-// Metrics together.
-type Limit struct {
-	Name, Title string
-	Metrics     []string // as network.out
-	Idle, Each  float64
-	Value       float64
-	Unit        string
+// A ResourceLimit describes one broker resource, whose sustainable capacity is Value. The load on
+// the resource is IdleLoad plus LoadPerByte times the sum of Metrics in bytes per second.
+type ResourceLimit struct {
+	Name, Title           string
+	Metrics               []string // series names, such as network.out
+	IdleLoad, LoadPerByte float64
+	Value                 float64
+	Unit                  string
 }
 
-// Limits draws over the day what the busiest broker moves, on average over replications, with
-// what its machine sustains.
-func Limits(set *result.Set, limits []Limit) []*Figure {
+// ResourceLimitFigures plots, for each resource, the load of the busiest broker over time against
+// the capacity of its instance. Loads are averaged over replications.
+func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 	var figures []*Figure
 	about := &set.About
 	for _, limit := range limits {
-		busiest := busiestBroker(set, &limit)
+		busiest := busiestBrokerLoad(set, &limit)
 		if busiest == nil {
-			continue // there are too many brokers for a line each
+			continue // with many brokers, the result has no per-broker series
 		}
-		flat := slices.Repeat([]float64{limit.Value}, len(busiest.at))
-		most := &timeLine{at: busiest.at, low: flat, mean: flat, high: flat}
-		ch := &chart{
-			unit: limit.Unit, faults: about.Faults, warmup: about.Warmup, load: about.Duration,
+		flat := slices.Repeat([]float64{limit.Value}, len(busiest.times))
+		capacity := &timeSeries{times: busiest.times, low: flat, mean: flat, high: flat}
+		ch := &timeChart{
+			unit: limit.Unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration,
 			lines: []chartLine{
-				{timeLine: busiest, label: "the busiest broker", colour: blue()},
-				{timeLine: most, label: "what it sustains", colour: orange(), dashes: []vg.Length{3, 2}},
+				{timeSeries: busiest, label: "the busiest broker", colour: blue()},
+				{timeSeries: capacity, label: "what it sustains", colour: orange(), dashes: []vg.Length{3, 2}},
 			},
 		}
-		if f := ch.figure("plan-"+limit.Name, limit.Title, set.Scenario, timeHeight); f != nil {
+		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario, timeChartHeight); f != nil {
 			figures = append(figures, f)
 		}
 	}
 	return figures
 }
 
-// busiestBroker is the highest load of all brokers at each instant; nil: there are none.
-func busiestBroker(set *result.Set, limit *Limit) *timeLine {
-	var most *timeLine
-	times := &resultTimes{set: set}
-	first := times.labelled(limit.Metrics[0], "broker")
+// busiestBrokerLoad returns the highest load of any broker at each sample time, or nil if the
+// result has no per-broker series.
+func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *timeSeries {
+	var busiest *timeSeries
+	times := &timeChartBuilder{set: set}
+	first := times.seriesWithLabel(limit.Metrics[0], "broker")
 	for b := range first {
-		line := seriesLine(set, first[b])
+		line := seriesFromResult(set, first[b])
 		load := make([]float64, len(line.mean))
 		for _, metric := range limit.Metrics {
-			for i, v := range seriesLine(set, times.labelled(metric, "broker")[b]).mean {
-				load[i] += limit.Each * v
+			for i, v := range seriesFromResult(set, times.seriesWithLabel(metric, "broker")[b]).mean {
+				load[i] += limit.LoadPerByte * v
 			}
 		}
-		if most == nil {
-			most = &timeLine{at: line.at, mean: slices.Repeat([]float64{math.NaN()}, len(load))}
-			most.low, most.high = most.mean, most.mean
+		if busiest == nil {
+			busiest = &timeSeries{times: line.times, mean: slices.Repeat([]float64{math.NaN()}, len(load))}
+			busiest.low, busiest.high = busiest.mean, busiest.mean
 		}
 		for i, v := range load {
-			if math.IsNaN(most.mean[i]) || limit.Idle+v > most.mean[i] {
-				most.mean[i] = limit.Idle + v
+			if math.IsNaN(busiest.mean[i]) || limit.IdleLoad+v > busiest.mean[i] {
+				busiest.mean[i] = limit.IdleLoad + v
 			}
 		}
 	}
-	return most
+	return busiest
 }

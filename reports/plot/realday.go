@@ -10,61 +10,62 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
 )
 
-// RealDay draws each line of a day that was measured over the simulated one.
-func RealDay(d *realday.Day) []*Figure {
+// RealDay returns one figure for each compared series, overlaying the measured day on the simulated
+// one.
+func RealDay(d *realday.Comparison) []*Figure {
 	var figures []*Figure
-	for i := range d.Lines {
-		l := &d.Lines[i]
-		ch := &chart{unit: l.Kind.Unit(), faults: d.Faults}
-		if d.Clock {
-			ch.times = timeAxis{"time of day", clockTicks{d.Starts}, func(at float64) string { return d.When(seconds(at)) }}
+	for i := range d.Series {
+		l := &d.Series[i]
+		ch := &timeChart{unit: l.Kind.Unit(), faults: d.Faults}
+		if d.HasTimeOfDay {
+			ch.xAxis = timeAxis{"time of day", timeOfDayTicks{d.StartTimeOfDay}, func(at float64) string { return d.FormatTime(secondsToDuration(at)) }}
 		}
 		if l.Simulated != nil {
-			simulated := chartLine{timeLine: dayLine(l, l.Simulated), label: "simulated", colour: blue(), over: "replications"}
+			simulated := chartLine{timeSeries: realDaySeries(l, l.Simulated), label: "simulated", colour: blue(), rangeLabel: "replications"}
 			if l.Low != nil {
-				simulated.low, simulated.high, simulated.band = l.Low, l.High, sky()
+				simulated.low, simulated.high, simulated.bandColour = l.Low, l.High, bandBlue()
 			}
 			ch.lines = append(ch.lines, simulated)
 		}
-		ch.lines = append(ch.lines, chartLine{timeLine: dayLine(l, l.Measured), label: "measured", colour: orange()})
+		ch.lines = append(ch.lines, chartLine{timeSeries: realDaySeries(l, l.Measured), label: "measured", colour: orange()})
 		name := "day-" + strings.ReplaceAll(l.Kind.String(), " ", "-")
-		if f := ch.figure(name, l.Title(), d.Scenario+", and what was measured", timeHeight); f != nil {
+		if f := ch.toFigure(name, l.Title(), d.Scenario+", and what was measured", timeChartHeight); f != nil {
 			figures = append(figures, f)
 		}
 	}
 	return figures
 }
 
-// dayLine is one side of a line.
-func dayLine(l *realday.Line, values []float64) *timeLine {
-	t := &timeLine{low: values, mean: values, high: values}
-	for _, at := range l.At {
-		t.at = append(t.at, at.Seconds())
+// realDaySeries returns the simulated or measured values of a compared series as a timeSeries.
+func realDaySeries(l *realday.Series, values []float64) *timeSeries {
+	t := &timeSeries{low: values, mean: values, high: values}
+	for _, at := range l.Times {
+		t.times = append(t.times, at.Seconds())
 	}
 	return t
 }
 
-func seconds(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
+func secondsToDuration(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
 
-// clockTicks are times of day, on a run that begins at one.
-type clockTicks struct{ starts time.Duration }
+// timeOfDayTicks labels a time axis with times of day, for a run that begins at startTimeOfDay.
+type timeOfDayTicks struct{ startTimeOfDay time.Duration }
 
-// mostClockTicks is how many of them have room.
-const mostClockTicks = 7
+// maxTimeOfDayTicks is the number of time-of-day labels that fit on an axis.
+const maxTimeOfDayTicks = 7
 
-// Ticks implements plot.Ticker: whole steps of the clock.
-func (t clockTicks) Ticks(low, high float64) []plot.Tick {
-	from, to := seconds(low)+t.starts, seconds(high)+t.starts
+// Ticks implements plot.Ticker. Ticks fall on round clock times.
+func (t timeOfDayTicks) Ticks(low, high float64) []plot.Tick {
+	from, to := secondsToDuration(low)+t.startTimeOfDay, secondsToDuration(high)+t.startTimeOfDay
 	minutes := 1
 	for _, next := range []int{2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 720, 1440, 2880, 10080} {
-		if to-from > mostClockTicks*time.Duration(minutes)*time.Minute {
+		if to-from > maxTimeOfDayTicks*time.Duration(minutes)*time.Minute {
 			minutes = next
 		}
 	}
 	step := time.Duration(minutes) * time.Minute
 	var ticks []plot.Tick
 	for at := (from + step - 1).Truncate(step); at <= to; at += step {
-		ticks = append(ticks, plot.Tick{Value: (at - t.starts).Seconds(), Label: realday.Clock(at)})
+		ticks = append(ticks, plot.Tick{Value: (at - t.startTimeOfDay).Seconds(), Label: realday.FormatTimeOfDay(at)})
 	}
 	return ticks
 }

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-func inline(t *testing.T, f *plot.Figure) string {
+func renderInline(t *testing.T, f *plot.Figure) string {
 	t.Helper()
 	var b bytes.Buffer
 	if err := f.WriteInline(&b); err != nil {
@@ -25,10 +25,10 @@ func inline(t *testing.T, f *plot.Figure) string {
 	return b.String()
 }
 
-// simulated is a result with a few series, a loss, and an objective.
-func simulated(t *testing.T) *result.Set {
+// simulatedResult returns a result with a few series, some lost records and objectives.
+func simulatedResult(t *testing.T) *result.Set {
 	t.Helper()
-	s := set(t, result.Simulated, 1, 30)
+	s := leaderCrashResult(t, result.Simulated, 1, 30)
 	s.Objectives = []result.ObjectiveResult{
 		{Expression: "max(produce.stall) < 12 s", Metric: "produce.stall", Limit: 12},
 		{Expression: "P(produce.stall > 1 s) < 1", Metric: "produce.stall", Limit: math.NaN()},
@@ -41,16 +41,16 @@ func simulated(t *testing.T) *result.Set {
 	return s
 }
 
-func TestResultFigures(t *testing.T) {
-	effort.Slow(t)
+func TestResultFiguresHaveExpectedNamesAndLabels(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	s := simulated(t)
+	s := simulatedResult(t)
 	svgs := map[string]string{}
 	var names []string
-	for _, f := range append(plot.ResultTimes(s), plot.ResultDistributions(s)...) {
-		sound(t, f)
+	for _, f := range append(plot.ResultTimeCharts(s), plot.ResultDistributions(s)...) {
+		checkValidImages(t, f)
 		names = append(names, f.Name)
-		svgs[f.Name] = inline(t, f)
+		svgs[f.Name] = renderInline(t, f)
 	}
 	want := []string{
 		"time-lag-records", "time-leaders",
@@ -59,13 +59,13 @@ func TestResultFigures(t *testing.T) {
 	if !slices.Equal(names, want) {
 		t.Errorf("figures %v, want %v", names, want)
 	}
-	for name, words := range map[string][]string{
+	for name, wantTexts := range map[string][]string{
 		"time-leaders":                 {"broker 1", "broker 2", "warm-up", "broker crash", "load ends", "<title>at 15 s\nbroker 1 2\nbroker 2 2\nbroker crash: leader of events-0 begins at 15 s</title>"},
 		"distribution-produce.stall":   {"objective 12 s", "p50 ", "p95 ", "at most "},
 		"distribution-produce.latency": {"10 ms", "1 s", "p99.9 "},
 		"distribution-lag.records":     {"exactly 0: 75 %"},
 	} {
-		for _, w := range words {
+		for _, w := range wantTexts {
 			if !strings.Contains(svgs[name], w) {
 				t.Errorf("%s does not say %q:\n%s", name, w, svgs[name])
 			}
@@ -76,31 +76,31 @@ func TestResultFigures(t *testing.T) {
 	}
 }
 
-// TestTheBoundHasALine: the most that the faults can cost stands in the picture of
-// what they did cost, also where that is nothing.
-func TestTheBoundHasALine(t *testing.T) {
+// The distribution of lost records must mark the upper bound on losses, even if no records were
+// lost.
+func TestLossDistributionShowsTheoreticalBound(t *testing.T) {
 	t.Parallel()
-	var runs []*resulttest.Run
+	var runs []*resulttest.RunBuilder
 	for i := range 4 {
-		runs = append(runs, resulttest.NewRun().Count("acked", 100).Count("delivered", 100).Value("loss.bound.acked", float64(40+i)))
+		runs = append(runs, resulttest.NewRunBuilder().Count("acked", 100).Count("delivered", 100).Value("loss.bound.acked", float64(40+i)))
 	}
-	figures := plot.ResultDistributions(resulttest.Set(t, resulttest.Header(), runs...))
-	if len(figures) != 1 || !strings.Contains(inline(t, figures[0]), "bound 43") {
+	figures := plot.ResultDistributions(resulttest.NewSet(t, resulttest.SampleHeader(), runs...))
+	if len(figures) != 1 || !strings.Contains(renderInline(t, figures[0]), "bound 43") {
 		t.Errorf("%d figures, and no line at the bound", len(figures))
 	}
 }
 
-// TestInlineFiguresFollowThePage: an inline figure has the page's colours and fonts,
-// no title of its own, and texts as wide as they were laid out for.
-func TestInlineFiguresFollowThePage(t *testing.T) {
+// An inline figure must use the page's colors and fonts, have no title of its own, and fix the
+// width of its text elements.
+func TestInlineFiguresUsePageStyles(t *testing.T) {
 	t.Parallel()
-	for _, f := range slices.Concat(plot.ResultTimes(simulated(t)), plot.ResultDistributions(simulated(t)), figures(t, 4)) {
-		if colours := regexp.MustCompile(`#[0-9A-Fa-f]{6}`).FindAllString(inline(t, f), -1); len(colours) > 0 {
+	for _, f := range slices.Concat(plot.ResultTimeCharts(simulatedResult(t)), plot.ResultDistributions(simulatedResult(t)), verificationFigures(t, 4)) {
+		if colours := regexp.MustCompile(`#[0-9A-Fa-f]{6}`).FindAllString(renderInline(t, f), -1); len(colours) > 0 {
 			t.Errorf("%s: the colours %v do not follow the page", f.Name, colours)
 		}
 	}
-	f := plot.ResultTimes(simulated(t))[0]
-	text := inline(t, f)
+	f := plot.ResultTimeCharts(simulatedResult(t))[0]
+	text := renderInline(t, f)
 	if strings.Contains(text, "font-family") || strings.Contains(text, "<?xml") || strings.Contains(text, ">"+f.Title+"<") {
 		t.Errorf("the figure has a font, a header or a title of its own:\n%s", text)
 	}
@@ -113,48 +113,47 @@ func TestInlineFiguresFollowThePage(t *testing.T) {
 	if len(texts) < 10 {
 		t.Errorf("only %d texts", len(texts))
 	}
-	for _, v := range plot.Variables() {
+	for _, v := range plot.CSSVariables() {
 		if len(v.Light) != 7 || len(v.Dark) != 7 {
 			t.Errorf("the colour %+v", v)
 		}
 	}
 }
 
-// TestBrokersOfSeveralClusters have a line each, with the name of their cluster.
-func TestBrokersOfSeveralClusters(t *testing.T) {
+func TestBrokerLabelsIncludeClusterName(t *testing.T) {
 	t.Parallel()
-	h := resulttest.Header()
+	h := resulttest.SampleHeader()
 	h.Grid = result.Grid{Step: time.Second, Count: 3}
-	run := resulttest.NewRun()
+	run := resulttest.NewRunBuilder()
 	for _, name := range []string{"leaders{cluster=east,broker=1}", "leaders{cluster=west,broker=1}", "lag.time{group=a}"} {
 		run.Series(name, 1, 2, 3)
 	}
-	figures := plot.ResultTimes(resulttest.Set(t, h, run))
+	figures := plot.ResultTimeCharts(resulttest.NewSet(t, h, run))
 	if len(figures) != 2 || figures[1].Name != "time-leaders" {
 		t.Fatalf("%d figures, want the lag and the leaders", len(figures))
 	}
 	for _, want := range []string{"broker 1 of east", "broker 1 of west"} {
-		if text := inline(t, figures[1]); !strings.Contains(text, want) {
+		if text := renderInline(t, figures[1]); !strings.Contains(text, want) {
 			t.Errorf("no line is called %q", want)
 		}
 	}
 }
 
-// TestManyLinesCanBeTold: two lines of one colour differ in their dashes.
-func TestManyLinesCanBeTold(t *testing.T) {
+// Lines that share a color must differ in their dash pattern.
+func TestManyLinesHaveDistinctStyles(t *testing.T) {
 	t.Parallel()
-	h := resulttest.Header()
+	h := resulttest.SampleHeader()
 	h.Grid = result.Grid{Step: time.Second, Count: 3}
-	run := resulttest.NewRun()
+	run := resulttest.NewRunBuilder()
 	for b := range 14 {
 		run.Series("network.in{broker="+string(rune('a'+b))+"}", float64(b), float64(b), float64(b))
 	}
-	figures := plot.ResultTimes(resulttest.Set(t, h, run))
+	figures := plot.ResultTimeCharts(resulttest.NewSet(t, h, run))
 	if len(figures) != 1 {
 		t.Fatalf("%d figures", len(figures))
 	}
 	styles := map[string]int{}
-	for _, m := range regexp.MustCompile(`<path d="M[^"]*L[^"]*L[^"]*" style="([^"]*stroke:[^"]*)"`).FindAllStringSubmatch(inline(t, figures[0]), -1) {
+	for _, m := range regexp.MustCompile(`<path d="M[^"]*L[^"]*L[^"]*" style="([^"]*stroke:[^"]*)"`).FindAllStringSubmatch(renderInline(t, figures[0]), -1) {
 		styles[m[1]]++
 	}
 	for style, n := range styles {
@@ -167,21 +166,21 @@ func TestManyLinesCanBeTold(t *testing.T) {
 	}
 }
 
-// TestOfManyLinesTheHighestAreShown: with thirty groups the six that lag least are left
-// out, and the figure says so.
-func TestOfManyLinesTheHighestAreShown(t *testing.T) {
+// With 30 consumer groups, the six with the least lag must be omitted, and the figure's note must
+// mention it.
+func TestChartShowsOnlyHighestOfManySeries(t *testing.T) {
 	t.Parallel()
-	s := set(t, result.Simulated, 1, 30)
+	s := leaderCrashResult(t, result.Simulated, 1, 30)
 	s.Series = nil
 	for i := range 30 {
 		line := slices.Repeat([]float64{float64(100 + i)}, s.Grid.Count)
 		s.Series = append(s.Series, result.SeriesSummary{Name: fmt.Sprintf("lag.records{group=g%02d}", i), Mean: line, Min: line, Max: line})
 	}
-	figures := plot.ResultTimes(s)
+	figures := plot.ResultTimeCharts(s)
 	if len(figures) != 1 || figures[0].Note != "the 24 highest of 30 groups" {
 		t.Fatalf("%d figures; the first is noted %q", len(figures), figures[0].Note)
 	}
-	svg := inline(t, figures[0])
+	svg := renderInline(t, figures[0])
 	if !strings.Contains(svg, ">g29<") || !strings.Contains(svg, ">g06<") || strings.Contains(svg, ">g05<") {
 		t.Error("the lines are not those of the groups g06 … g29")
 	}

@@ -14,19 +14,19 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// samplePanel draws how one value a repetition is distributed over replications,
-// with the band of the prediction interval, and the measured repetitions.
-func samplePanel(row *verify.Row) *plot.Plot {
-	measured := measuredOf(row)
+// predictionPanel plots the predicted cumulative distribution of a per-run value, with its
+// prediction interval as a band and the measured repetitions as dots.
+func predictionPanel(row *verify.Row) *plot.Plot {
+	measured := measuredValues(row)
 	all := slices.Clone(measured)
 	for _, q := range row.Quantiles {
 		all = append(all, float64(q.Value))
 	}
-	m := measureFor(row.Unit, slices.Max(all))
-	p := panel()
-	p.X.Label.Text = m.label()
+	m := displayUnitFor(row.Unit, slices.Max(all))
+	p := newPanel()
+	p.X.Label.Text = m.axisLabel()
 	p.Y.Label.Text = "share at most this"
-	p.X.Tick.Marker, p.Y.Tick.Marker = linearTicks{fewTicks}, linearTicks{}
+	p.X.Tick.Marker, p.Y.Tick.Marker = linearTicks{narrowPanelTicks}, linearTicks{}
 	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Column, row.Covered, row.Values)
 	if row.Column == "value" {
 		p.X.Tick.Marker = linearTicks{}
@@ -37,9 +37,9 @@ func samplePanel(row *verify.Row) *plot.Plot {
 	}
 	p.X.Min, p.X.Max = slices.Min(all)*m.scale, slices.Max(all)*m.scale
 	p.Y.Min, p.Y.Max = 0, 1
-	widen(&p.X, 0.04)
-	p.Add(band(float64(row.Low)*m.scale, float64(row.High)*m.scale, p.X.Max-p.X.Min), grid())
-	p.Add(shares(row.Quantiles, m.scale, p.X.Min, p.X.Max, draw.LineStyle{Color: blue(), Width: 1.6}))
+	padAxis(&p.X, 0.04)
+	p.Add(newIntervalBand(float64(row.Low)*m.scale, float64(row.High)*m.scale, p.X.Max-p.X.Min), newGrid())
+	p.Add(cdfLine(row.Quantiles, m.scale, p.X.Min, p.X.Max, draw.LineStyle{Color: blue(), Width: 1.6}))
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
 	for i, v := range measured {
@@ -49,8 +49,8 @@ func samplePanel(row *verify.Row) *plot.Plot {
 	return p
 }
 
-// measuredOf are the values of the repetitions that have one.
-func measuredOf(row *verify.Row) []float64 {
+// measuredValues returns a row's measured values, skipping repetitions without one.
+func measuredValues(row *verify.Row) []float64 {
 	var out []float64
 	for _, v := range row.Measured {
 		if !math.IsNaN(float64(v)) {
@@ -64,19 +64,20 @@ func measuredDot() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: orange(), Radius: 2.6, Shape: draw.CircleGlyph{}}
 }
 
-// A verticalBand fills the plot between two values of x.
+// A verticalBand fills the plot between two x values.
 type verticalBand struct {
 	low, high float64
 	style     plotter.Polygon
 }
 
-// band is the prediction interval; one without a width gets a little of the axis's.
-func band(low, high, axis float64) *verticalBand {
-	if high-low < 0.004*axis {
+// newIntervalBand returns the band for a prediction interval. A very narrow interval is widened to
+// 0.4 % of the axis so that it stays visible.
+func newIntervalBand(low, high, axisRange float64) *verticalBand {
+	if high-low < 0.004*axisRange {
 		middle := (low + high) / 2
-		low, high = middle-0.002*axis, middle+0.002*axis
+		low, high = middle-0.002*axisRange, middle+0.002*axisRange
 	}
-	return &verticalBand{low: low, high: high, style: plotter.Polygon{Color: sky()}}
+	return &verticalBand{low: low, high: high, style: plotter.Polygon{Color: bandBlue()}}
 }
 
 // Plot implements plot.Plotter.
@@ -90,17 +91,17 @@ func (b *verticalBand) Plot(c draw.Canvas, p *plot.Plot) {
 	c.Fill(vg.Rectangle{Min: vg.Point{X: low, Y: c.Min.Y}, Max: vg.Point{X: high, Y: c.Max.Y}}.Path())
 }
 
-// grid are the light lines behind everything.
-func grid() *plotter.Grid {
+// newGrid returns the light background grid of a panel.
+func newGrid() *plotter.Grid {
 	g := plotter.NewGrid()
-	g.Vertical = draw.LineStyle{Color: hair(), Width: 0.4}
+	g.Vertical = draw.LineStyle{Color: gridColour(), Width: 0.4}
 	g.Horizontal = g.Vertical
 	return g
 }
 
-// shares is a distribution function by its quantiles, from one end of the axis to
-// the other.
-func shares(quantiles []verify.Quantile, scale, low, high float64, style draw.LineStyle) *plotter.Line {
+// cdfLine returns the cumulative distribution function defined by quantiles, as a line from one end
+// of the axis to the other.
+func cdfLine(quantiles []verify.Quantile, scale, low, high float64, style draw.LineStyle) *plotter.Line {
 	line := plotter.XYs{{X: low, Y: 0}}
 	for i, q := range quantiles {
 		if i == 0 {
@@ -112,37 +113,37 @@ func shares(quantiles []verify.Quantile, scale, low, high float64, style draw.Li
 	return &plotter.Line{XYs: line, LineStyle: style}
 }
 
-// pooledPanel draws a distribution over everything observed, percentile by
-// percentile: the range over the profile's draws and their median, and what was
-// measured. It returns nil where it is not known.
-func pooledPanel(picture *verify.Picture, metric string) *plot.Plot {
+// pooledPanel plots a metric's percentiles, pooled over all observations. It shows the range and
+// median of the predictions across draws from the hardware profile, and the measured curve. It
+// returns nil if there is no pooled data.
+func pooledPanel(picture *verify.PlotData, metric string) *plot.Plot {
 	if picture == nil {
 		return nil
 	}
-	at := slices.IndexFunc(picture.Pooled, func(d verify.Pooled) bool { return d.Metric == metric })
+	at := slices.IndexFunc(picture.Distributions, func(d verify.PooledDistribution) bool { return d.Metric == metric })
 	if at < 0 {
 		return nil
 	}
-	d := &picture.Pooled[at]
-	p := panel()
+	d := &picture.Distributions[at]
+	p := newPanel()
 	p.Title.Text = "everything observed, pooled"
 	p.X.Label.Text = "percentile"
 	p.X.Tick.Marker = percentileTicks{}
-	lowest, highest := extent(d.Low, d.High, d.Measured)
-	scale, logarithmic := 1.0, lowest > 0 && highest > wide*lowest
+	lowest, highest := valueRange(d.Low, d.High, d.Measured)
+	scale, logarithmic := 1.0, lowest > 0 && highest > logScaleRatio*lowest
 	if logarithmic {
 		p.Y.Scale, p.Y.Tick.Marker = plot.LogScale{}, logTicks{d.Unit}
 	} else {
-		m := measureFor(d.Unit, highest)
-		scale, p.Y.Label.Text, p.Y.Tick.Marker = m.scale, m.label(), linearTicks{}
+		m := displayUnitFor(d.Unit, highest)
+		scale, p.Y.Label.Text, p.Y.Tick.Marker = m.scale, m.axisLabel(), linearTicks{}
 	}
-	p.Add(grid())
+	p.Add(newGrid())
 	if !slices.Equal(d.Low, d.High) {
-		p.Add(&plotter.Polygon{XYs: []plotter.XYs{append(curve(d.P, d.High, scale), reversed(curve(d.P, d.Low, scale))...)}, Color: sky()})
+		p.Add(&plotter.Polygon{XYs: []plotter.XYs{append(percentileCurve(d.P, d.High, scale), reversed(percentileCurve(d.P, d.Low, scale))...)}, Color: bandBlue()})
 	}
 	p.Add(
-		&plotter.Line{XYs: curve(d.P, d.Predicted, scale), LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}},
-		&plotter.Line{XYs: curve(d.P, d.Measured, scale), LineStyle: draw.LineStyle{Color: orange(), Width: 1.6, Dashes: []vg.Length{5, 2}}},
+		&plotter.Line{XYs: percentileCurve(d.P, d.Predicted, scale), LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}},
+		&plotter.Line{XYs: percentileCurve(d.P, d.Measured, scale), LineStyle: draw.LineStyle{Color: orange(), Width: 1.6, Dashes: []vg.Length{5, 2}}},
 	)
 	if !logarithmic {
 		p.Y.Min = min(p.Y.Min, 0)
@@ -153,10 +154,11 @@ func pooledPanel(picture *verify.Picture, metric string) *plot.Plot {
 	return p
 }
 
-// wide is from which ratio of greatest to least value on an axis is logarithmic.
-const wide = 20
+// logScaleRatio is the ratio of the largest to the smallest value above which an axis becomes
+// logarithmic.
+const logScaleRatio = 20
 
-func extent(curves ...[]result.Figure) (low, high float64) {
+func valueRange(curves ...[]result.Figure) (low, high float64) {
 	low, high = math.Inf(1), math.Inf(-1)
 	for _, c := range curves {
 		for _, v := range c {
@@ -166,10 +168,10 @@ func extent(curves ...[]result.Figure) (low, high float64) {
 	return low, high
 }
 
-func curve(p []float64, values []result.Figure, scale float64) plotter.XYs {
+func percentileCurve(p []float64, values []result.Figure, scale float64) plotter.XYs {
 	out := make(plotter.XYs, len(values))
 	for i, v := range values {
-		out[i] = plotter.XY{X: nines(p[i]), Y: float64(v) * scale}
+		out[i] = plotter.XY{X: percentilePosition(p[i]), Y: float64(v) * scale}
 	}
 	return out
 }

@@ -7,19 +7,19 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 )
 
-// mostVaried is how many figures a page of varied values has at most.
-const mostVaried = 6
+// maxVariedFigures is the maximum number of figures on a page that compares varied values.
+const maxVariedFigures = 6
 
-// Varied draws lag and members of each group over time, a line for each value, where the values
-// differ.
-func Varied(t *vary.Table) []*Figure {
+// VariedFigures plots the lag and size of each consumer group over time, with one line per varied
+// value. It omits series that are the same for all values.
+func VariedFigures(t *vary.Table) []*Figure {
 	var figures []*Figure
-	for _, of := range []struct{ base, title, unit string }{
+	for _, metric := range []struct{ base, title, unit string }{
 		{"lag.time", "Age of the oldest unprocessed record", "s"},
 		{"consumers.members", "Members", "members"},
 	} {
-		for _, s := range (&resultTimes{set: t.Runs[0].Set}).labelled(of.base, "group") {
-			if f := varied(t, s.Name, of.title+", "+lineLabel(s.Name, "group"), of.unit); f != nil && len(figures) < mostVaried {
+		for _, s := range (&timeChartBuilder{set: t.Runs[0].Set}).seriesWithLabel(metric.base, "group") {
+			if f := variedSeriesFigure(t, s.Name, metric.title+", "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxVariedFigures {
 				figures = append(figures, f)
 			}
 		}
@@ -27,18 +27,19 @@ func Varied(t *vary.Table) []*Figure {
 	return figures
 }
 
-// varied draws a series of all runs; nil where they are the same.
-func varied(t *vary.Table, name, title, unit string) *Figure {
+// variedSeriesFigure plots the named series of all runs, or returns nil if it is the same in all of
+// them.
+func variedSeriesFigure(t *vary.Table, name, title, unit string) *Figure {
 	about := &t.Runs[0].Set.About
-	ch := &chart{unit: unit, faults: about.Faults, warmup: about.Warmup, load: about.Duration}
-	colours, differ := several(), false
-	for i := range t.Runs[:min(len(t.Runs), mostLines)] {
+	ch := &timeChart{unit: unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration}
+	colours, differ := seriesPalette(), false
+	for i := range t.Runs[:min(len(t.Runs), maxLinesPerChart)] {
 		set := t.Runs[i].Set
-		s, found := set.SeriesNamed(name)
+		s, found := set.SeriesByName(name)
 		if !found {
 			continue
 		}
-		l := chartLine{timeLine: seriesLine(set, s), label: t.Name(i), colour: colours[i%len(colours)]}
+		l := chartLine{timeSeries: seriesFromResult(set, s), label: t.Name(i), colour: colours[i%len(colours)]}
 		if i >= len(colours) {
 			l.dashes = append(l.dashes, points(float64(1+i/len(colours))), 2)
 		}
@@ -50,5 +51,5 @@ func varied(t *vary.Table, name, title, unit string) *Figure {
 	if !differ {
 		return nil
 	}
-	return ch.figure("varied-"+name, title, fmt.Sprintf("%s; means", t.Scenario), timeHeight)
+	return ch.toFigure("varied-"+name, title, fmt.Sprintf("%s; means", t.Scenario), timeChartHeight)
 }

@@ -10,72 +10,76 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// mostAlerts is how many alerts have a statement of their own in the first lines, and mostNames how many one of them lists.
-const mostAlerts, mostNames = 4, 6
+// maxSummaryAlerts is the number of alerts that get their own line in the summary. maxRuleNames is
+// the number of rule names that one line may list.
+const maxSummaryAlerts, maxRuleNames = 4, 6
 
-// mostInstances is how many label sets a statement lists, and mostInstancesInFull how many a note below the table does.
-const mostInstances, mostInstancesInFull = 3, 20
+// maxSummaryInstances is the number of alert instances (label sets) that a summary line lists.
+// maxNoteInstances is the limit for a note below the alerts table.
+const maxSummaryInstances, maxNoteInstances = 3, 20
 
-// alertsInWords say which rules fired and when, which did not, and which cannot be judged.
-func alertsInWords(set *result.Set) (all []statement) {
-	say := func(s style, words string) { all = append(all, statement{"Alerts", words, s}) }
+// summarizeAlerts returns summary lines about which alert rules fired and when, which stayed
+// silent, and which could not be evaluated.
+func summarizeAlerts(set *result.Set) (lines []summaryLine) {
+	add := func(s style, text string) { lines = append(lines, summaryLine{"Alerts", text, s}) }
 	var fired, rest []result.Alert
-	for _, a := range result.ByName(set.Alerts) {
-		if !a.Blind && (a.Fired > 0 || len(result.Observed(a.Due)) > 0) {
+	for _, a := range result.MergeAlertsByName(set.Alerts) {
+		if !a.Blind && (a.Fired > 0 || len(result.DropNaN(a.Due)) > 0) {
 			fired = append(fired, a)
 		} else {
 			rest = append(rest, a)
 		}
 	}
-	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(soonness(&a), soonness(&b)) })
-	for i := range fired[:min(len(fired), mostAlerts)] {
-		all = append(all, describeFiring(&fired[i], faultAsCause(&set.About, i == 0))...)
+	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(alertSortKey(&a), alertSortKey(&b)) })
+	for i := range fired[:min(len(fired), maxSummaryAlerts)] {
+		lines = append(lines, describeFiring(&fired[i], describeTriggeringFault(&set.About, i == 0))...)
 	}
-	others := fired[min(len(fired), mostAlerts):]
-	if credited := slices.DeleteFunc(slices.Clone(others), isOnlyFalse); len(credited) > 0 {
-		say(normal, "also firing or pending: "+ruleNames(credited))
+	others := fired[min(len(fired), maxSummaryAlerts):]
+	if genuine := slices.DeleteFunc(slices.Clone(others), hasOnlyFalseAlarms); len(genuine) > 0 {
+		add(styleNormal, "also firing or pending: "+joinRuleNames(genuine))
 	}
-	if noisy := slices.DeleteFunc(slices.Clone(others), func(a result.Alert) bool { return !isOnlyFalse(a) }); len(noisy) > 0 {
-		say(unsure, "only false alarms: "+ruleNames(noisy))
+	if noisy := slices.DeleteFunc(slices.Clone(others), func(a result.Alert) bool { return !hasOnlyFalseAlarms(a) }); len(noisy) > 0 {
+		add(styleWarning, "only false alarms: "+joinRuleNames(noisy))
 	}
 	silent := slices.DeleteFunc(slices.Clone(rest), func(a result.Alert) bool { return a.Blind || a.Error != "" })
-	for _, ofGroups := range []bool{true, false} {
-		some := slices.DeleteFunc(slices.Clone(silent), func(a result.Alert) bool { return a.Groups != ofGroups })
-		if missed := missedInWords(set, ofGroups); len(some) > 0 && missed != "" {
-			say(unsure, ruleNames(some)+" never fired, although "+missed)
-			silent = slices.DeleteFunc(silent, func(a result.Alert) bool { return a.Groups == ofGroups })
+	for _, aboutGroups := range []bool{true, false} {
+		matching := slices.DeleteFunc(slices.Clone(silent), func(a result.Alert) bool { return a.Groups != aboutGroups })
+		if missed := describeMissedProblem(set, aboutGroups); len(matching) > 0 && missed != "" {
+			add(styleWarning, joinRuleNames(matching)+" never fired, although "+missed)
+			silent = slices.DeleteFunc(silent, func(a result.Alert) bool { return a.Groups == aboutGroups })
 		}
 	}
 	if len(silent) > 0 {
-		say(normal, ruleNames(silent)+" never fired")
+		add(styleNormal, joinRuleNames(silent)+" never fired")
 	}
-	for _, words := range unjudged(result.ByName(set.Alerts)) {
-		say(unsure, words)
+	for _, text := range summarizeUnevaluatedRules(result.MergeAlertsByName(set.Alerts)) {
+		add(styleWarning, text)
 	}
-	return all
+	return lines
 }
 
-// describeFiring says when an alert fired for the fault, for other trouble, and without a reason.
-func describeFiring(a *result.Alert, fault string) (all []statement) {
-	if words := firedInWords(a, fault); words != "" {
-		all = append(all, statement{"Alerts", words, normal})
+// describeFiring returns summary lines for an alert's firings: those caused by the fault, those
+// caused by another problem, and false alarms.
+func describeFiring(a *result.Alert, fault string) (lines []summaryLine) {
+	if text := describeFaultDetection(a, fault); text != "" {
+		lines = append(lines, summaryLine{"Alerts", text, styleNormal})
 	}
-	if words := a.DescribeTrouble(); words != "" {
-		all = append(all, statement{"Alerts", withInstances(a, result.ScenarioTrouble, words, mostInstances), normal})
+	if text := a.DescribeTrouble(); text != "" {
+		lines = append(lines, summaryLine{"Alerts", alertSentence(a, result.ScenarioTrouble, text, maxSummaryInstances), styleNormal})
 	}
-	for _, words := range describeFalseAlarms(a, mostInstances) {
-		all = append(all, statement{"Alerts", words, unsure})
+	for _, text := range describeFalseAlarms(a, maxSummaryInstances) {
+		lines = append(lines, summaryLine{"Alerts", text, styleWarning})
 	}
-	return all
+	return lines
 }
 
-func isOnlyFalse(a result.Alert) bool {
-	return a.False > 0 && a.Caught() == 0 && len(result.Observed(a.Due)) == 0 && a.DescribeTrouble() == ""
+func hasOnlyFalseAlarms(a result.Alert) bool {
+	return a.False > 0 && a.DetectedRuns() == 0 && len(result.DropNaN(a.Due)) == 0 && a.DescribeTrouble() == ""
 }
 
-// soonness orders alerts: those that a fault set off, then those that report other trouble, then false
-// ones, then pending ones.
-func soonness(a *result.Alert) float64 {
+// alertSortKey orders alerts for the summary: first those triggered by a fault, by detection time,
+// then those that report another problem, then false alarms, then pending alerts.
+func alertSortKey(a *result.Alert) float64 {
 	switch {
 	case a.After.P50.Known():
 		return float64(a.After.P50)
@@ -87,22 +91,22 @@ func soonness(a *result.Alert) float64 {
 	return math.Inf(1)
 }
 
-// faultAsCause is what the times of alerts count from.
-func faultAsCause(about *result.About, inFull bool) string {
+// describeTriggeringFault names the fault from which alert detection times are measured.
+func describeTriggeringFault(about *result.About, detailed bool) string {
 	switch {
 	case len(about.Faults) != 1 || len(about.Random) > 0:
 		return "the first fault"
-	case inFull && !strings.Contains(about.Faults[0].InWords(), ":"):
-		return about.Faults[0].InWords()
+	case detailed && !strings.Contains(about.Faults[0].Describe(), ":"):
+		return about.Faults[0].Describe()
 	}
 	return "the fault"
 }
 
-// clockTime writes seconds as people say how long an alert took: 2 min 15 s.
-func clockTime(seconds float64) string {
+// formatMinutesSeconds formats a duration in seconds as, for example, "2 min 15 s".
+func formatMinutesSeconds(seconds float64) string {
 	switch s := int(math.Round(seconds)); {
 	case math.IsNaN(seconds) || s >= 600:
-		return rough(math.Round(seconds/60)*60, "s")
+		return formatRounded(math.Round(seconds/60)*60, "s")
 	case s < 60:
 		return fmt.Sprintf("%d s", s)
 	case s%60 == 0:
@@ -112,27 +116,28 @@ func clockTime(seconds float64) string {
 	}
 }
 
-// firedInWords describes what the faults made an alert do; "": nothing.
-func firedInWords(a *result.Alert, cause string) string {
-	if n := a.Caught(); n > 0 {
-		words := "fired " + clockTime(float64(a.After.P50)) + " after " + cause
+// describeFaultDetection describes when an alert fired, or would fire, after the fault. It returns
+// "" if the fault did not trigger the alert.
+func describeFaultDetection(a *result.Alert, cause string) string {
+	if n := a.DetectedRuns(); n > 0 {
+		text := "fired " + formatMinutesSeconds(float64(a.After.P50)) + " after " + cause
 		if n < a.Faulted {
-			words += fmt.Sprintf(", in %d of %s", n, result.Counted(a.Faulted, "run"))
-		} else if latest := clockTime(float64(a.After.Max)); latest != clockTime(float64(a.After.P50)) {
-			words += ", at the latest " + latest
+			text += fmt.Sprintf(", in %d of %s", n, result.Plural(a.Faulted, "run"))
+		} else if latest := formatMinutesSeconds(float64(a.After.Max)); latest != formatMinutesSeconds(float64(a.After.P50)) {
+			text += ", at the latest " + latest
 		}
-		return withInstances(a, result.CausedByFault, words, mostInstances)
+		return alertSentence(a, result.CausedByFault, text, maxSummaryInstances)
 	}
-	if due := result.AlertTimesOf(a.Due); due.P50.Known() {
-		words := "was still pending when the load ended; it fires " + clockTime(float64(due.P50)) + " after " + cause + " if that lasts"
-		return withInstances(a, result.PendingAfterFault, words, mostInstances)
+	if due := result.SummarizeAlertTimes(a.Due); due.P50.Known() {
+		text := "was still pending when the load ended; it fires " + formatMinutesSeconds(float64(due.P50)) + " after " + cause + " if that lasts"
+		return alertSentence(a, result.PendingAfterFault, text, maxSummaryInstances)
 	}
 	return ""
 }
 
-// withInstances makes a sentence about the instances of an alert that have a cause. A single instance
-// is its subject, and several follow it.
-func withInstances(a *result.Alert, cause result.AlertCause, predicate string, most int) string {
+// alertSentence builds a sentence about the instances of an alert that have the given cause. A
+// single instance becomes the subject of the sentence; several are listed at its end.
+func alertSentence(a *result.Alert, cause result.AlertCause, predicate string, limit int) string {
 	switch names := a.InstanceNames(cause); len(names) {
 	case 0:
 		return a.Title() + " " + predicate
@@ -142,29 +147,29 @@ func withInstances(a *result.Alert, cause result.AlertCause, predicate string, m
 		for i := range names {
 			names[i] = "{" + names[i] + "}"
 		}
-		return a.Title() + " " + predicate + "; instances: " + someOf(names, most)
+		return a.Title() + " " + predicate + "; instances: " + joinAtMost(names, limit)
 	}
 }
 
 // describeFalseAlarms returns a sentence for each reason why an alert was a false alarm.
-func describeFalseAlarms(a *result.Alert, most int) (sentences []string) {
+func describeFalseAlarms(a *result.Alert, limit int) (sentences []string) {
 	for _, cause := range []result.AlertCause{result.FiresWithoutFault, result.PendingBeforeFault} {
 		if len(a.InstanceNames(cause)) > 0 {
-			sentences = append(sentences, withInstances(a, cause, "is a false alarm: "+cause.Reason(), most))
+			sentences = append(sentences, alertSentence(a, cause, "is a false alarm: "+cause.Reason(), limit))
 		}
 	}
 	switch {
 	case a.False > 0 && len(sentences) == 0:
-		words := fmt.Sprintf("fired %s in %s while nothing was broken", timesInWords(a.False), result.Counted(a.Runs, "run"))
-		sentences = append(sentences, withInstances(a, result.NothingBroken, words, most))
+		text := fmt.Sprintf("fired %s in %s while nothing was broken", formatOccurrences(a.False), result.Plural(a.Runs, "run"))
+		sentences = append(sentences, alertSentence(a, result.NothingBroken, text, limit))
 	case len(a.InstanceNames(result.NothingBroken)) > 0:
-		sentences = append(sentences, withInstances(a, result.NothingBroken, "fired while nothing was broken", most))
+		sentences = append(sentences, alertSentence(a, result.NothingBroken, "fired while nothing was broken", limit))
 	}
 	return sentences
 }
 
-// describeInstances returns the notes below the table of alerts: the instances that its rows do not
-// name, and the reasons for false alarms.
+// describeInstances returns the notes below the alerts table: the alert instances that the rows do
+// not name, and the reasons for false alarms.
 func describeInstances(alerts []result.Alert) (sentences []string) {
 	for i := range alerts {
 		a := &alerts[i]
@@ -172,55 +177,57 @@ func describeInstances(alerts []result.Alert) (sentences []string) {
 			continue
 		}
 		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool { return name != a.Stream }) {
-			sentences = append(sentences, withInstances(a, result.CausedByFault, "detected the fault", mostInstancesInFull))
+			sentences = append(sentences, alertSentence(a, result.CausedByFault, "detected the fault", maxNoteInstances))
 		}
-		if words := a.DescribeTrouble(); words != "" {
-			sentences = append(sentences, withInstances(a, result.ScenarioTrouble, words, mostInstancesInFull))
+		if text := a.DescribeTrouble(); text != "" {
+			sentences = append(sentences, alertSentence(a, result.ScenarioTrouble, text, maxNoteInstances))
 		}
-		sentences = append(sentences, describeFalseAlarms(a, mostInstancesInFull)...)
+		sentences = append(sentences, describeFalseAlarms(a, maxNoteInstances)...)
 	}
 	return sentences
 }
 
-func timesInWords(n int) string {
+func formatOccurrences(n int) string {
 	if n == 1 {
 		return "once"
 	}
-	return result.Number(float64(n)) + " times"
+	return result.FormatNumber(float64(n)) + " times"
 }
 
-// missedInWords is what silent rules about groups, or about the cluster, might have told; "": nothing to speak of.
-func missedInWords(set *result.Set, ofGroups bool) string {
-	const worthAPage = 10 // seconds
-	if groups := set.Labelled("lag.time"); ofGroups && len(groups) > 0 && worstOf(set, "lag.time") >= worthAPage {
-		worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.Greatest(&a).Value, set.Greatest(&b).Value) })
+// describeMissedProblem describes a problem that the silent rules should have detected, for rules
+// about either consumer groups or the cluster. It returns "" if there was no significant problem.
+func describeMissedProblem(set *result.Set, aboutGroups bool) string {
+	const pagingThreshold = 10 // in seconds
+	if groups := set.LabelledMetrics("lag.time"); aboutGroups && len(groups) > 0 && metricMax(set, "lag.time") >= pagingThreshold {
+		worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value) })
 		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
-		return group + " was " + clockTime(worstOf(set, worst.Name)) + " behind"
+		return group + " was " + formatMinutesSeconds(metricMax(set, worst.Name)) + " behind"
 	}
-	if ofGroups || slices.ContainsFunc(set.Alerts, func(a result.Alert) bool { return !a.Blind && a.Caught() > 0 }) {
+	if aboutGroups || slices.ContainsFunc(set.Alerts, func(a result.Alert) bool { return !a.Blind && a.DetectedRuns() > 0 }) {
 		return ""
 	}
-	if slices.ContainsFunc(result.LostNames(), func(name string) bool { return meanOf(set, name) > 0 }) {
+	if slices.ContainsFunc(result.LostNames(), func(name string) bool { return metricMean(set, name) > 0 }) {
 		return "records were lost"
 	}
-	if stall := worstOf(set, "produce.stall"); stall >= worthAPage {
-		return "writes stalled for " + clockTime(stall)
+	if stall := metricMax(set, "produce.stall"); stall >= pagingThreshold {
+		return "writes stalled for " + formatMinutesSeconds(stall)
 	}
 	return ""
 }
 
-func ruleNames(alerts []result.Alert) string {
+func joinRuleNames(alerts []result.Alert) string {
 	var names []string
 	for i := range alerts {
 		names = append(names, alerts[i].Rule)
 	}
-	return someOf(names, mostNames)
+	return joinAtMost(names, maxRuleNames)
 }
 
-// someOf is a list in a sentence, with at most so many of its items.
-func someOf(items []string, most int) string {
-	if len(items) > most {
-		items = append(slices.Clone(items[:most-1]), fmt.Sprintf("%d more", len(items)-most+1))
+// joinAtMost joins items as in "a, b and c". If there are more than limit items, the last entry is
+// a count of the omitted ones.
+func joinAtMost(items []string, limit int) string {
+	if len(items) > limit {
+		items = append(slices.Clone(items[:limit-1]), fmt.Sprintf("%d more", len(items)-limit+1))
 	}
 	if last := len(items) - 1; last > 0 {
 		return strings.Join(items[:last], ", ") + " and " + items[last]
@@ -228,9 +235,10 @@ func someOf(items []string, most int) string {
 	return strings.Join(items, "")
 }
 
-// unjudged says of which rules silence means nothing, and why, in short.
-func unjudged(alerts []result.Alert) (sentences []string) {
-	var rules, selectors [2][]string // of those that see something, and of blind ones
+// summarizeUnevaluatedRules briefly lists the rules whose silence proves nothing, because they
+// failed to evaluate or because a selector matches no series.
+func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
+	var rules, selectors [2][]string // index 0: partly evaluated rules; index 1: rules without usable series
 	listed, nearest := [2]map[string]bool{{}, {}}, map[string][]string{}
 	for i := range alerts {
 		a, kind := &alerts[i], 0
@@ -249,16 +257,16 @@ func unjudged(alerts []result.Alert) (sentences []string) {
 			}
 		}
 	}
-	for kind, words := range slices.Backward([]string{" judged in part", " not judged"}) {
+	for kind, suffix := range slices.Backward([]string{" judged in part", " not judged"}) {
 		if len(rules[kind]) > 0 {
-			sentences = append(sentences, someOf(rules[kind], mostAlerts)+words+": no series matches "+listSelectors(selectors[kind], nearest))
+			sentences = append(sentences, joinAtMost(rules[kind], maxSummaryAlerts)+suffix+": no series matches "+listSelectors(selectors[kind], nearest))
 		}
 	}
 	return sentences
 }
 
-// listSelectors lists a few selectors with their nearest series: all of them for a single selector,
-// and otherwise the first.
+// listSelectors lists up to three unmatched selectors with the most similar existing series. It
+// shows all similar series if there is one selector, and otherwise only the first for each.
 func listSelectors(selectors []string, nearest map[string][]string) string {
 	items := make([]string, len(selectors))
 	for i, text := range selectors {
@@ -269,106 +277,107 @@ func listSelectors(selectors []string, nearest map[string][]string) string {
 		one := result.Alert{Unknown: []string{text}, Nearest: map[string][]string{text: series}}
 		items[i] = one.DescribeUnknown()
 	}
-	return someOf(items, 3)
+	return joinAtMost(items, 3)
 }
 
-// eachUnjudged says the same in full, rule by rule.
-func eachUnjudged(alerts []result.Alert) (sentences []string) {
-	for _, a := range result.ByName(alerts) {
+// describeUnevaluatedRules explains, rule by rule, which alert rules failed to evaluate or have
+// selectors that match no series.
+func describeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
+	for _, a := range result.MergeAlertsByName(alerts) {
 		if a.Error != "" {
 			sentences = append(sentences, a.Rule+" cannot be evaluated: "+a.Error)
 		}
-		words := " judged in part"
+		text := " judged in part"
 		if a.Blind {
-			words = " not judged"
+			text = " not judged"
 		}
 		if len(a.Unknown) > 0 {
-			sentences = append(sentences, a.Rule+words+": no series matches "+a.DescribeUnknown())
+			sentences = append(sentences, a.Rule+text+": no series matches "+a.DescribeUnknown())
 		}
 	}
 	return sentences
 }
 
-// alertsTable has a row for each alert that can be judged.
+// alertsTable returns a table with one row for each alert that could be evaluated.
 func alertsTable(alerts []result.Alert) *table {
-	t := &table{title: "alerts", heads: []head{{"fired in", 0}, {"after", 0}, {"at the latest", 1}, {"false", 0}}}
+	t := &table{title: "alerts", headers: []columnHeader{{"fired in", 0}, {"after", 0}, {"at the latest", 1}, {"false", 0}}}
 	for i := range alerts {
 		if a := &alerts[i]; !a.Blind {
-			after := clockTime(float64(a.After.P50))
-			if a.Caught() == 0 && len(result.Observed(a.Due)) > 0 {
+			after := formatMinutesSeconds(float64(a.After.P50))
+			if a.DetectedRuns() == 0 && len(result.DropNaN(a.Due)) > 0 {
 				after = "pending"
 			}
-			t.rows = append(t.rows, row{name: clean(a.Title()), figures: []string{
-				fmt.Sprintf("%d of %d", a.Fired, a.Runs), after, clockTime(float64(a.After.Max)), result.Number(float64(a.False)),
+			t.rows = append(t.rows, tableRow{name: sanitizeLine(a.Title()), cells: []string{
+				fmt.Sprintf("%d of %d", a.Fired, a.Runs), after, formatMinutesSeconds(float64(a.After.Max)), result.FormatNumber(float64(a.False)),
 			}})
 		}
 	}
 	return t
 }
 
-// alerts writes all of them.
-func (p *page) alerts() {
-	p.add(alertsTable(p.set.Alerts))
-	for _, words := range describeInstances(p.set.Alerts) {
-		p.paragraph("  ", normal, clean(words))
+// writeAlerts writes the alerts table with its notes and warnings.
+func (p *printer) writeAlerts() {
+	p.writeTable(alertsTable(p.set.Alerts))
+	for _, text := range describeInstances(p.set.Alerts) {
+		p.writeParagraph("  ", styleNormal, sanitizeLine(text))
 	}
-	for _, words := range eachUnjudged(p.set.Alerts) {
-		p.paragraph("! ", unsure, clean(words))
+	for _, text := range describeUnevaluatedRules(p.set.Alerts) {
+		p.writeParagraph("! ", styleWarning, sanitizeLine(text))
 	}
 }
 
-func alertSection(p *page) section {
+func alertSection(p *printer) section {
 	blocks := []block{{table: alertsTable(p.set.Alerts)}}
 	if len(p.set.Alerts) > 0 {
-		blocks = append(blocks, marked("", faint, "Times count from the start of the first fault. False: firings without a fault or other trouble, in all runs."))
+		blocks = append(blocks, labelledBlock("", styleFaint, "Times count from the start of the first fault. False: firings without a fault or other trouble, in all runs."))
 	}
-	for _, words := range describeInstances(p.set.Alerts) {
-		blocks = append(blocks, marked("", normal, words))
+	for _, text := range describeInstances(p.set.Alerts) {
+		blocks = append(blocks, labelledBlock("", styleNormal, text))
 	}
-	for _, words := range eachUnjudged(p.set.Alerts) {
-		blocks = append(blocks, marked("Warning: ", unsure, words))
+	for _, text := range describeUnevaluatedRules(p.set.Alerts) {
+		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, text))
 	}
 	return section{"alerts", "Alerts", blocks}
 }
 
-// alertsOfBoth holds the alerts of two results against each other, by the names of their rules.
-func alertsOfBoth(a, b []result.Alert) *table {
-	t := &table{title: "alert fires after", heads: []head{{"A", 0}, {"B", 0}}}
-	place := map[string]int{}
+// alertComparisonTable compares the alerts of two results, matched by rule name.
+func alertComparisonTable(a, b []result.Alert) *table {
+	t := &table{title: "alert fires after", headers: []columnHeader{{"A", 0}, {"B", 0}}}
+	rowByRule := map[string]int{}
 	for side, alerts := range [][]result.Alert{a, b} {
-		for _, x := range result.ByName(alerts) {
-			i, known := place[x.Rule]
-			if !known {
-				i, t.rows = len(t.rows), append(t.rows, row{name: clean(x.Rule), figures: []string{"no such rule", "no such rule"}})
-				place[x.Rule] = i
+		for _, x := range result.MergeAlertsByName(alerts) {
+			i, found := rowByRule[x.Rule]
+			if !found {
+				i, t.rows = len(t.rows), append(t.rows, tableRow{name: sanitizeLine(x.Rule), cells: []string{"no such rule", "no such rule"}})
+				rowByRule[x.Rule] = i
 			}
-			t.rows[i].figures[side] = alertCell(&x)
+			t.rows[i].cells[side] = formatAlertOutcome(&x)
 		}
 	}
 	return t
 }
 
-// alertCell is what became of an alert, in a few words.
-func alertCell(a *result.Alert) string {
-	words := "never"
-	switch n := a.Caught(); {
+// formatAlertOutcome returns a table cell that shows whether and when an alert fired.
+func formatAlertOutcome(a *result.Alert) string {
+	text := "never"
+	switch n := a.DetectedRuns(); {
 	case a.Blind:
 		return "no series"
 	case a.Error != "" && a.Fired == 0:
 		return "fails"
 	case n > 0:
-		if words = clockTime(float64(a.After.P50)); n < a.Faulted {
-			words += fmt.Sprintf(" in %d of %d", n, a.Faulted)
+		if text = formatMinutesSeconds(float64(a.After.P50)); n < a.Faulted {
+			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)
 		}
 	case a.DescribeTrouble() != "":
-		words = "fires without a fault"
+		text = "fires without a fault"
 	case a.False > 0:
 		return fmt.Sprintf("%d false", a.False)
-	case len(result.Observed(a.Due)) > 0:
-		words = "pending"
+	case len(result.DropNaN(a.Due)) > 0:
+		text = "pending"
 	}
 	if a.False > 0 {
-		words += fmt.Sprintf(", %d false", a.False)
+		text += fmt.Sprintf(", %d false", a.False)
 	}
-	return words
+	return text
 }

@@ -9,21 +9,21 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
-// Annotations writes what needs a reader as commands of GitHub Actions, which shows them at the
-// line that has changed
-// (https://docs.github.com/actions/reference/workflows-and-actions/workflow-commands).
-// It shows ten errors and ten warnings of a step, those that are written first: the worst of each scenario, then
-// the next of each. The only errors are w's.
-func Annotations(w io.Writer, r *gate.Report) error {
+// WriteGitHubAnnotations writes the findings that need attention as workflow commands, which GitHub
+// Actions shows at the changed line
+// (https://docs.github.com/actions/reference/workflows-and-actions/workflow-commands). GitHub shows
+// only the first ten errors and ten warnings of a step, so the worst finding of each scenario is
+// written first, then the second worst, and so on. It fails only if writing to w fails.
+func WriteGitHubAnnotations(w io.Writer, r *gate.Report) error {
 	var errors, warnings string
-	cases := r.WorstFirst()
+	cases := r.SortedWorstFirst()
 	for rank, more := 0, true; more; rank++ {
 		more = false
 		for i := range cases {
 			if c := &cases[i]; rank < len(c.Findings) {
 				more = true
-				failed, unsure := annotation(c, &c.Findings[rank])
-				errors, warnings = errors+failed, warnings+unsure
+				errorCommand, warningCommand := formatAnnotation(c, &c.Findings[rank])
+				errors, warnings = errors+errorCommand, warnings+warningCommand
 			}
 		}
 	}
@@ -33,29 +33,31 @@ func Annotations(w io.Writer, r *gate.Report) error {
 	return nil
 }
 
-// annotation is the command for a finding, as an error or as a warning; none where no reader is needed.
-func annotation(c *gate.Case, f *gate.Finding) (failed, unsure string) {
-	words := strings.TrimPrefix(f.Words, "warning: ")
+// formatAnnotation returns the workflow command for a finding, as either an error or a warning.
+// Both results are empty if the finding needs no attention.
+func formatAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorCommand, warningCommand string) {
+	text := strings.TrimPrefix(f.Message, "warning: ")
 	if f.Detail != "" {
-		words += " (" + f.Detail + ")"
+		text += " (" + f.Detail + ")"
 	}
-	at := fmt.Sprintf(" file=%s,line=%d,title=%s::%s\n", property(cmp.Or(f.File, c.Source)), max(f.Line, 1), property("kafkasim: "+c.Name), message(words))
-	switch f.Weight {
-	case gate.Fails:
-		return "::error" + at, ""
-	case gate.Unclear, gate.Doubtful:
-		return "", "::warning" + at
-	case gate.Told, gate.Noted, gate.Known:
+	arguments := fmt.Sprintf(" file=%s,line=%d,title=%s::%s\n", escapeCommandProperty(cmp.Or(f.File, c.Source)), max(f.Line, 1), escapeCommandProperty("kafkasim: "+c.Name), escapeCommandData(text))
+	switch f.Severity {
+	case gate.SeverityFailure:
+		return "::error" + arguments, ""
+	case gate.SeverityInconclusive, gate.SeverityWarning:
+		return "", "::warning" + arguments
+	case gate.SeverityInfo, gate.SeverityNotice, gate.SeverityKnown:
 	}
 	return "", ""
 }
 
-// message is text that stays in one command (actions/toolkit, packages/core/src/command.ts).
-func message(text string) string {
-	return strings.NewReplacer("%", "%25", "\n", "%0A").Replace(Printable(text))
+// escapeCommandData escapes text for the message of a GitHub workflow command (actions/toolkit,
+// packages/core/src/command.ts).
+func escapeCommandData(text string) string {
+	return strings.NewReplacer("%", "%25", "\n", "%0A").Replace(SanitizeLines(text))
 }
 
-// property is text that stays in one property of a command.
-func property(text string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(message(text))
+// escapeCommandProperty escapes text for a property value of a GitHub workflow command.
+func escapeCommandProperty(text string) string {
+	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escapeCommandData(text))
 }

@@ -22,7 +22,7 @@ func TestApproximationsAreShown(t *testing.T) {
 		{true, "network.out may be too high or too low. Second reason."},
 	} {
 		var out strings.Builder
-		if err := Terminal(&out, set, TerminalOptions{Full: c.full}); err != nil {
+		if err := WriteTerminal(&out, set, TerminalOptions{Full: c.full}); err != nil {
 			t.Fatal(err)
 		}
 		if !strings.Contains(out.String(), c.want) {

@@ -8,27 +8,28 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// resultWith is a result of one run with these metrics, which must be in ascending order.
-func resultWith(metrics ...result.Metric) *result.Set {
+// resultWithMetrics returns a single-run result with the given metrics, which must be sorted by
+// name.
+func resultWithMetrics(metrics ...result.Metric) *result.Set {
 	return &result.Set{Replications: 1, Metrics: metrics}
 }
 
-func gauge(name string, value float64) result.Metric {
-	return result.Metric{Name: name, Kind: result.Gauge, Mean: value, Samples: []result.Column{{Name: "value", Values: []float64{value}}}}
+func gaugeMetric(name string, value float64) result.Metric {
+	return result.Metric{Name: name, Kind: result.Gauge, Mean: value, Samples: []result.SampleColumn{{Name: "value", Values: []float64{value}}}}
 }
 
-func lineOf(name string, values ...float64) result.SeriesSummary {
+func timeSeriesOf(name string, values ...float64) result.SeriesSummary {
 	return result.SeriesSummary{Name: name, Mean: values, Min: values, Max: values}
 }
 
-func wordsOf(statements []statement) (words string) {
-	for _, s := range statements {
-		words += s.words
+func summaryText(lines []summaryLine) (text string) {
+	for _, s := range lines {
+		text += s.text
 	}
-	return words
+	return text
 }
 
-func TestTruncatedRecordsAreMentioned(t *testing.T) {
+func TestSummaryReportsTruncatedRecords(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		lost, truncated float64
@@ -39,8 +40,8 @@ func TestTruncatedRecordsAreMentioned(t *testing.T) {
 		{5, 5, "5 acknowledged records (5 %)"},
 		{5, 7, "5 acknowledged records (5 %); another 2 acknowledged records were truncated from the log after consumers had read them"},
 	} {
-		set := resultWith(gauge("records.generated", 100), gauge("records.lost.acked", c.lost), gauge("records.truncated", c.truncated))
-		if got := wordsOf(lostInWords(set)); got != c.want {
+		set := resultWithMetrics(gaugeMetric("records.generated", 100), gaugeMetric("records.lost.acked", c.lost), gaugeMetric("records.truncated", c.truncated))
+		if got := summaryText(summarizeLosses(set)); got != c.want {
 			t.Errorf("%v lost and %v truncated: %q, want %q", c.lost, c.truncated, got, c.want)
 		}
 	}
@@ -49,14 +50,14 @@ func TestTruncatedRecordsAreMentioned(t *testing.T) {
 func TestShortLagInALongOutageIsExplained(t *testing.T) {
 	t.Parallel()
 	for outage, want := range map[float64]bool{4 * 3600: true, 120: false} {
-		got := wordsOf(lagInWords(resultWith(gauge("lag.time", 113), gauge("leader.failover", outage))))
+		got := summaryText(summarizeLag(resultWithMetrics(gaugeMetric("lag.time", 113), gaugeMetric("leader.failover", outage))))
 		if strings.Contains(got, "lag counts only records that reached the log") != want {
 			t.Errorf("an outage of %v s: %q", outage, got)
 		}
 	}
 }
 
-func TestTimeOfThePeakLag(t *testing.T) {
+func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		plane   string
@@ -66,13 +67,13 @@ func TestTimeOfThePeakLag(t *testing.T) {
 	}{
 		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lagged by up to 100 s at about 30 s; caught up within 60 s"},
 		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lagged by up to 100 s at about 90 s; the backlog peaked at about 10 s and was gone 60 s later"},
-		// The samples missed the peak, so their maximum is not its time.
+		// The samples missed the peak, so the time of their maximum is not reported.
 		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lagged by up to 100 s; caught up within 60 s"},
 	} {
-		set := resultWith(gauge("lag.drain", 60), gauge("lag.time", 100), gauge("lag.time{group=g}", 100))
+		set := resultWithMetrics(gaugeMetric("lag.drain", 60), gaugeMetric("lag.time", 100), gaugeMetric("lag.time{group=g}", 100))
 		set.Plane, set.Grid, set.About.Duration = c.plane, result.Grid{Step: 20 * time.Second, Count: 6}, time.Hour
-		set.Series = []result.SeriesSummary{lineOf("lag.records{group=g}", c.backlog...), lineOf("lag.time{group=g}", c.age...)}
-		if got := wordsOf(lagInWords(set)); got != c.want {
+		set.Series = []result.SeriesSummary{timeSeriesOf("lag.records{group=g}", c.backlog...), timeSeriesOf("lag.time{group=g}", c.age...)}
+		if got := summaryText(summarizeLag(set)); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}
@@ -80,28 +81,28 @@ func TestTimeOfThePeakLag(t *testing.T) {
 
 func TestZoneLossStatesThatClientsKeepRunning(t *testing.T) {
 	t.Parallel()
-	set := resultWith()
+	set := resultWithMetrics()
 	set.About.Faults = []result.Fault{{Words: "rack loss: rack a"}}
-	if got := wordsOf(zoneClientsInWords(set)); !strings.Contains(got, "producers and consumers keep running") {
+	if got := summaryText(summarizeZoneLossAssumption(set)); !strings.Contains(got, "producers and consumers keep running") {
 		t.Errorf("a zone loss: %q", got)
 	}
 	set.About.Faults = append(set.About.Faults, result.Fault{Words: "consumer crash: member 1 of g"})
-	if got := wordsOf(zoneClientsInWords(set)); got != "" {
+	if got := summaryText(summarizeZoneLossAssumption(set)); got != "" {
 		t.Errorf("a zone loss in which a consumer dies too: %q", got)
 	}
 }
 
-func TestUnevenLeadersAreMentioned(t *testing.T) {
+func TestSummaryReportsLeaderImbalance(t *testing.T) {
 	t.Parallel()
 	for want, leaders := range map[string][]float64{
 		"the brokers lead 0 to 9 partitions each, where 4 would be even": {3, 6, 0, 0, 0, 6, 9, 6, 6},
 		"": {4, 5, 4, 4, 3, 4, 4, 4, 4},
 	} {
-		set := resultWith()
+		set := resultWithMetrics()
 		for b, n := range leaders {
-			set.Series = append(set.Series, lineOf("leaders{broker="+result.Number(float64(b+1))+"}", n))
+			set.Series = append(set.Series, timeSeriesOf("leaders{broker="+result.FormatNumber(float64(b+1))+"}", n))
 		}
-		if got, _, _ := strings.Cut(wordsOf(imbalanceInWords(set)), ";"); got != want {
+		if got, _, _ := strings.Cut(summaryText(summarizeLeaderImbalance(set)), ";"); got != want {
 			t.Errorf("%v: %q, want %q", leaders, got, want)
 		}
 	}

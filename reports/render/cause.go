@@ -8,18 +8,18 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A moment is one thing that happened, with its time as people read it.
-type moment struct{ when, words string }
+// A timelineStep is one event in the root cause timeline, with its formatted time.
+type timelineStep struct{ timestamp, text string }
 
-// A rack is the machines that stand together, with what happened to them.
+// A rack holds the machines of one rack and the faults that hit them, for the cluster diagram.
 type rack struct {
-	name     string // "" where the scenario has no racks
+	name     string // empty if the scenario has no racks
 	machines []result.Machine
 }
 
-// causeSection is a picture of the cluster with what broke, and how the worst loss or stall came
-// about, step by step.
-func causeSection(p *page) section {
+// causeSection returns the root cause section: a diagram of the cluster that marks what failed, and
+// the steps that led to the worst loss or stall.
+func causeSection(p *printer) section {
 	return section{"cause", "Root cause", causeBlocks(p.set)}
 }
 
@@ -28,63 +28,63 @@ func causeBlocks(set *result.Set) []block {
 	if c == nil {
 		return nil
 	}
-	where := fmt.Sprintf("In run %s of %s", result.Number(float64(c.Run)), result.Number(float64(set.Replications)))
-	if set.Plane == "years" { // whose runs are drawn from incidents, of which this is one
+	where := fmt.Sprintf("In run %s of %s", result.FormatNumber(float64(c.Run)), result.FormatNumber(float64(set.Replications)))
+	if set.Plane == "years" { // yearly runs are sampled from incidents, so name the incident instead
 		where = c.Where
 	} else if c.Where != "" {
 		where += ", " + c.Where
 	}
 	blocks := []block{
-		paragraph(where + ": " + c.Title),
-		{racks: racksOf(c.Machines)},
+		paragraphBlock(where + ": " + c.Title),
+		{racks: groupByRack(c.Machines)},
 	}
-	var moments []moment
+	var steps []timelineStep
 	for _, m := range c.Steps {
-		moments = append(moments, moment{clock(m.At), m.Words})
+		steps = append(steps, timelineStep{formatRunTime(m.At), m.Words})
 	}
-	blocks = append(blocks, block{moments: moments})
-	var rules, cures []block
+	blocks = append(blocks, block{timeline: steps})
+	var rules, fixes []block
 	for _, r := range c.Rules {
-		rules = append(rules, paragraph(r.Words+" ("+r.Source+")"))
+		rules = append(rules, paragraphBlock(r.Description+" ("+r.Source+")"))
 	}
-	for _, cure := range curesOf(set) {
-		words := cure.Setting
-		if cure.Gain != "" {
-			words += " (" + cure.Gain + ")"
+	for _, fix := range reportableFixes(set) {
+		text := fix.Setting
+		if fix.Gain != "" {
+			text += " (" + fix.Gain + ")"
 		}
-		if remaining := remainingInWords(set, &cure); remaining != "" {
-			words += ". Still lost: " + remaining
+		if remaining := describeRemainingLoss(set, &fix); remaining != "" {
+			text += ". Still lost: " + remaining
 		}
-		words += ". Trade-off: " + cure.Price + "."
-		if len(cure.Set) > 0 {
-			words += " Try: " + strings.Join(cure.Flags(), " ")
+		text += ". Trade-off: " + fix.Cost + "."
+		if len(fix.Overrides) > 0 {
+			text += " Try: " + strings.Join(fix.Flags(), " ")
 		}
-		cures = append(cures, paragraph(words))
+		fixes = append(fixes, paragraphBlock(text))
 	}
-	folded := []section{{title: "The rules of Kafka that made it so", blocks: rules}}
-	if len(cures) > 0 {
-		folded = append(folded, section{title: "What would have prevented or shortened it, and its trade-offs", blocks: cures})
+	collapsed := []section{{title: "The rules of Kafka that made it so", blocks: rules}}
+	if len(fixes) > 0 {
+		collapsed = append(collapsed, section{title: "What would have prevented or shortened it, and its trade-offs", blocks: fixes})
 	}
-	return append(blocks, block{folded: folded})
+	return append(blocks, block{collapsed: collapsed})
 }
 
-// clock is an instant of a run, to the millisecond.
-func clock(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
+// formatRunTime formats a time since the start of a run, to the millisecond.
+func formatRunTime(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
 
-// racksOf puts machines that share a rack together, in the order in which they come.
-func racksOf(machines []result.Machine) []rack {
-	var all []rack
-	at := map[string]int{}
+// groupByRack groups machines by rack, in order of first appearance.
+func groupByRack(machines []result.Machine) []rack {
+	var racks []rack
+	indexByRack := map[string]int{}
 	for _, m := range machines {
-		i, known := at[m.Rack]
-		if !known {
-			i = len(all)
-			at[m.Rack] = i
-			all = append(all, rack{name: m.Rack})
+		i, found := indexByRack[m.Rack]
+		if !found {
+			i = len(racks)
+			indexByRack[m.Rack] = i
+			racks = append(racks, rack{name: m.Rack})
 		}
-		all[i].machines = append(all[i].machines, m)
+		racks[i].machines = append(racks[i].machines, m)
 	}
-	return all
+	return racks
 }
 
 func (r *rack) title() string {
@@ -94,63 +94,63 @@ func (r *rack) title() string {
 	return "rack " + r.name
 }
 
-func racksHTML(h *htmlWriter, racks []rack) {
-	h.f("<div class=\"racks\">\n")
+func writeRacksHTML(h *htmlWriter, racks []rack) {
+	h.writef("<div class=\"racks\">\n")
 	for i := range racks {
-		h.f("<div class=\"rack\"><b>%s</b>\n<ul>\n", racks[i].title())
+		h.writef("<div class=\"rack\"><b>%s</b>\n<ul>\n", racks[i].title())
 		for _, m := range racks[i].machines {
-			if m.What == "" {
-				h.f("<li>%s</li>\n", m.Name)
+			if m.Outcome == "" {
+				h.writef("<li>%s</li>\n", m.Name)
 				continue
 			}
-			h.f("<li class=\"bad\">%s <span>%s</span></li>\n", m.Name, m.What)
+			h.writef("<li class=\"bad\">%s <span>%s</span></li>\n", m.Name, m.Outcome)
 		}
-		h.f("</ul></div>\n")
+		h.writef("</ul></div>\n")
 	}
-	h.f("</div>\n")
+	h.writef("</div>\n")
 }
 
-func racksMarkdown(b *strings.Builder, racks []rack) {
+func writeRacksMarkdown(b *strings.Builder, racks []rack) {
 	b.WriteByte('\n')
 	for i := range racks {
 		var machines []string
 		for _, m := range racks[i].machines {
-			words := plain(m.Name)
-			if m.What != "" {
-				words = "**" + words + "** (" + plain(m.What) + ")"
+			text := escapeMarkdown(m.Name)
+			if m.Outcome != "" {
+				text = "**" + text + "** (" + escapeMarkdown(m.Outcome) + ")"
 			}
-			machines = append(machines, words)
+			machines = append(machines, text)
 		}
-		b.WriteString("- " + plain(racks[i].title()) + ": " + strings.Join(machines, ", ") + "\n")
+		b.WriteString("- " + escapeMarkdown(racks[i].title()) + ": " + strings.Join(machines, ", ") + "\n")
 	}
 }
 
-func momentsHTML(h *htmlWriter, moments []moment) {
-	h.f("<dl class=\"moments\">\n")
-	for _, m := range moments {
-		h.f("<div><dt>%s</dt><dd>%s</dd></div>\n", m.when, m.words)
+func writeTimelineHTML(h *htmlWriter, steps []timelineStep) {
+	h.writef("<dl class=\"moments\">\n")
+	for _, m := range steps {
+		h.writef("<div><dt>%s</dt><dd>%s</dd></div>\n", m.timestamp, m.text)
 	}
-	h.f("</dl>\n")
+	h.writef("</dl>\n")
 }
 
-func momentsMarkdown(b *strings.Builder, moments []moment) {
+func writeTimelineMarkdown(b *strings.Builder, steps []timelineStep) {
 	b.WriteString("\n| at | what happened |\n|---:|---|\n")
-	for _, m := range moments {
-		b.WriteString("| " + plain(m.when) + " | " + plain(m.words) + " |\n")
+	for _, m := range steps {
+		b.WriteString("| " + escapeMarkdown(m.timestamp) + " | " + escapeMarkdown(m.text) + " |\n")
 	}
 }
 
-func statementsHTML(h *htmlWriter, statements []statement) {
-	h.f("<dl class=\"happened\">\n")
-	for _, s := range statements {
-		h.f("<div class=\"%s\"><dt>%s</dt><dd>%s</dd></div>\n", s.style.class(), s.lead, s.words)
+func writeSummaryHTML(h *htmlWriter, lines []summaryLine) {
+	h.writef("<dl class=\"happened\">\n")
+	for _, s := range lines {
+		h.writef("<div class=\"%s\"><dt>%s</dt><dd>%s</dd></div>\n", s.style.cssClass(), s.label, s.text)
 	}
-	h.f("</dl>\n")
+	h.writef("</dl>\n")
 }
 
-func statementsMarkdown(b *strings.Builder, statements []statement) {
+func writeSummaryMarkdown(b *strings.Builder, lines []summaryLine) {
 	b.WriteByte('\n')
-	for _, s := range statements {
-		b.WriteString("- **" + plain(s.lead) + "**: " + plain(s.words) + "\n")
+	for _, s := range lines {
+		b.WriteString("- **" + escapeMarkdown(s.label) + "**: " + escapeMarkdown(s.text) + "\n")
 	}
 }

@@ -7,14 +7,15 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// TestWhatIsToBeTriedCanBePasted: a shell takes it as one flag, and runs nothing of a name.
-func TestWhatIsToBeTriedCanBePasted(t *testing.T) {
+// TestSuggestedFlagsAreShellQuoted checks that a shell reads each suggested --set value as one
+// argument and executes no part of a name.
+func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
 	t.Parallel()
-	cure := result.Cure{Setting: "another one", Set: []string{"consumers.g.members=3", "consumers.$(it's).processing.time=250 ms"}}
+	fix := result.Fix{Setting: "another one", Overrides: []string{"consumers.g.members=3", "consumers.$(it's).processing.time=250 ms"}}
 	var got []string
-	for _, s := range causeInWords(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Cure{cure}}}) {
-		if s.lead == "Try" {
-			got = append(got, s.words)
+	for _, s := range summarizeCause(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{fix}}}) {
+		if s.label == "Try" {
+			got = append(got, s.text)
 		}
 	}
 	if want := `--set consumers.g.members=3 --set 'consumers.$(it'\''s).processing.time=250 ms'`; strings.Join(got, " ") != want {

@@ -6,54 +6,54 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 )
 
-// Comparison writes what came of holding result B against result A: what they are, what broke, and
-// what people ask first, or what else differs where nothing of that does; with Full, how they were
-// compared and a table a group of rows. What must be known before believing it comes last. No line
-// is longer than the width. The only errors are w's.
-func Comparison(w io.Writer, c *compare.Comparison, options TerminalOptions) error {
+// WriteComparison writes a comparison of result B with result A as text: the two scenarios, their
+// faults, and the key metrics that differ or, if none do, the other metrics that differ. With Full
+// it also writes the statistical method and one table per metric group. Warnings come last. No line
+// exceeds the width. It fails only if writing to w fails.
+func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour, full: options.Full}
-	p.side("A", &c.A)
-	p.side("B", &c.B)
-	p.doubts(c.Doubts)
-	if words := comparisonInWords(c); len(words) > 0 {
-		p.line("")
-		p.paragraph("", bold, clean(strings.Join(words, " ")))
+	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour, full: options.Full}
+	p.writeComparisonSide("A", &c.A)
+	p.writeComparisonSide("B", &c.B)
+	p.writeInputWarnings(c.ScenarioWarnings)
+	if sentences := summarizeComparison(c); len(sentences) > 0 {
+		p.writeLine("")
+		p.writeParagraph("", styleBold, sanitizeLine(strings.Join(sentences, " ")))
 	}
-	first := answers(c)
-	if !p.full && len(first.rows) == 0 {
-		first = others(c)
+	brief := keyDifferencesTable(c)
+	if !p.full && len(brief.rows) == 0 {
+		brief = allDifferencesTable(c)
 	}
-	p.add(first)
-	p.add(alertsOfBoth(c.A.Alerts, c.B.Alerts))
+	p.writeTable(brief)
+	p.writeTable(alertComparisonTable(c.A.Alerts, c.B.Alerts))
 	if p.full {
-		p.line("")
-		p.paragraph("", normal, clean(strings.Join(c.Design, " ")))
-		for _, group := range groups(c) {
-			p.add(comparisonTable(c, group))
+		p.writeLine("")
+		p.writeParagraph("", styleNormal, sanitizeLine(strings.Join(c.Methodology, " ")))
+		for _, group := range comparisonGroups(c) {
+			p.writeTable(comparisonTable(c, group))
 		}
-		p.unchanged(c)
-	} else if len(first.rows) == 0 {
-		p.line("")
-		p.paragraph("", normal, fmt.Sprintf("Nothing surely differs by %g %% or more in %s.", 100*worthSaying, design(c)))
+		p.writeOmittedRows(c)
+	} else if len(brief.rows) == 0 {
+		p.writeLine("")
+		p.writeParagraph("", styleNormal, fmt.Sprintf("Nothing surely differs by %g %% or more in %s.", 100*minRelativeChange, describeSampling(c)))
 	} else {
-		p.paragraph("", faint, design(c)+"; what hardly or not surely differs is left out")
+		p.writeParagraph("", styleFaint, describeSampling(c)+"; what hardly or not surely differs is left out")
 	}
-	p.warnings(c.Warnings)
+	p.writeWarnings(c.Warnings)
 	if g := c.Gate; g != nil {
-		p.line("")
-		p.paragraph(string(g.Verdict)+pad(columnGap), gateStyle(g.Verdict), clean(g.Words))
+		p.writeLine("")
+		p.writeParagraph(string(g.Verdict)+spaces(columnGap), gateStyle(g.Verdict), sanitizeLine(g.Message))
 	}
-	if !p.full && options.More != "" {
-		p.line("")
-		p.paragraph("", faint, options.More)
+	if !p.full && options.Footer != "" {
+		p.writeLine("")
+		p.writeParagraph("", styleFaint, options.Footer)
 	}
 	if _, err := io.WriteString(w, p.out.String()); err != nil {
 		return fmt.Errorf("writing the table: %w", err)
@@ -61,28 +61,29 @@ func Comparison(w io.Writer, c *compare.Comparison, options TerminalOptions) err
 	return nil
 }
 
-// side says what one of the results is.
-func (p *page) side(letter string, s *compare.Side) {
-	p.paragraph(letter+pad(columnGap), bold, clean(sideName(s)))
+// writeComparisonSide writes the name of one compared result and, in full output, its metadata.
+func (p *printer) writeComparisonSide(letter string, s *compare.Side) {
+	p.writeParagraph(letter+spaces(columnGap), styleBold, sanitizeLine(sideName(s)))
 	if !p.full {
 		return
 	}
-	for _, line := range joined(sideParts(s), ", ", p.width-3) {
-		p.line(pad(3) + line)
+	for _, line := range joinWrapped(sideMetadata(s), ", ", p.width-3) {
+		p.writeLine(spaces(3) + line)
 	}
 }
 
-// sideName is the scenario's name and what was changed of it.
+// sideName returns the scenario name of a compared result, followed by its overrides.
 func sideName(s *compare.Side) string {
-	if len(s.Changes) == 0 {
+	if len(s.Overrides) == 0 {
 		return s.Scenario
 	}
-	return s.Scenario + " with " + strings.Join(s.Changes, ", ")
+	return s.Scenario + " with " + strings.Join(s.Overrides, ", ")
 }
 
-// sideParts are what was run.
-func sideParts(s *compare.Side) []string {
-	parts := []string{s.Origin, s.Plane, result.Counted(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
+// sideMetadata returns the origin, model, run count, seed, spec hash and version of a compared
+// result.
+func sideMetadata(s *compare.Side) []string {
+	parts := []string{s.Origin, s.Model, result.Plural(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
 	if s.Partial {
 		parts = append(parts, "partial")
 	}
@@ -95,8 +96,8 @@ func sideParts(s *compare.Side) []string {
 	return parts
 }
 
-// groups lists the headings of the rows in their order.
-func groups(c *compare.Comparison) []string {
+// comparisonGroups returns the distinct group names of a comparison's rows, in order of appearance.
+func comparisonGroups(c *compare.Comparison) []string {
 	var out []string
 	seen := map[string]bool{}
 	for i := range c.Rows {
@@ -108,157 +109,161 @@ func groups(c *compare.Comparison) []string {
 	return out
 }
 
-// comparisonTable has a group's rows that are not the same throughout.
+// comparisonTable returns a table of the rows in a group, except those that are equal in every run.
 func comparisonTable(c *compare.Comparison, group string) *table {
 	t := &table{
-		title: group,
-		heads: []head{{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"in a pair, 95 %", 5}, {"p", 2}, {"n", 4}},
+		title:   group,
+		headers: []columnHeader{{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"in a pair, 95 %", 5}, {"p", 2}, {"n", 4}},
 	}
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Group != group || r.Verdict == compare.Equal || !shown(r) {
+		if r.Group != group || r.Verdict == compare.Equal || !isRowShown(r) {
 			continue
 		}
-		t.rows = append(t.rows, row{name: clean(rowName(r)), figures: []string{
-			centre(&r.A, r.Unit), plusMinus(&r.A, r.Unit), centre(&r.B, r.Unit), plusMinus(&r.B, r.Unit),
-			change(r), pairInterval(r), pValue(float64(r.AdjustedP)), sizes(r),
+		t.rows = append(t.rows, tableRow{name: sanitizeLine(rowName(r)), cells: []string{
+			formatEstimate(&r.A, r.Unit), formatErrorMargin(&r.A, r.Unit), formatEstimate(&r.B, r.Unit), formatErrorMargin(&r.B, r.Unit),
+			formatChange(r), formatPairedInterval(r), formatPValue(float64(r.AdjustedPValue)), formatSampleSizes(r),
 		}, style: comparisonStyle(r)})
 	}
-	for _, m := range c.Means {
+	for _, m := range c.GeometricMeans {
 		if m.Group == group && len(t.rows) > 0 {
-			t.rows = append(t.rows, row{name: fmt.Sprintf("geomean of %d rows", m.Rows), figures: []string{
-				"", "", "", "", relative(float64(m.Ratio) - 1), "", "", "",
-			}, style: bold})
+			t.rows = append(t.rows, tableRow{name: fmt.Sprintf("geomean of %d rows", m.IncludedRows), cells: []string{
+				"", "", "", "", formatRelativeChange(float64(m.Ratio) - 1), "", "", "",
+			}, style: styleBold})
 		}
 	}
 	return t
 }
 
-// shown reports whether a row says what no other one says: one that is the same
-// number as an earlier row is left to the JSON, but nines, which read differently.
-func shown(r *compare.Row) bool { return r.SameAs == "" || r.Unit == "nines" }
+// isRowShown reports whether a comparison row belongs in a table. A row that duplicates an earlier
+// one appears only in the JSON, unless its unit is nines, which is a different way to read the
+// value.
+func isRowShown(r *compare.Row) bool { return r.DuplicateOf == "" || r.Unit == "nines" }
 
-// rowName is the row's title, with what its centre is where that is not the median.
+// rowName returns the title of a comparison row, with "(mean)" appended if the row compares means
+// instead of medians.
 func rowName(r *compare.Row) string {
 	name := strings.TrimPrefix(r.Title(), "records.")
-	if r.Centre == "mean" {
+	if r.Estimator == "mean" {
 		name += " (mean)"
 	}
 	return name
 }
 
-func centre(v *compare.Value, unit string) string {
-	if v.Bound {
-		return "≥ " + result.Quantity(float64(v.Value), unit)
+func formatEstimate(v *compare.Estimate, unit string) string {
+	if v.IsBound {
+		return "≥ " + result.FormatQuantity(float64(v.Value), unit)
 	}
-	return result.Quantity(float64(v.Value), unit)
+	return result.FormatQuantity(float64(v.Value), unit)
 }
 
-// plusMinus is the farther end of the interval: as a share of the value, as
-// benchstat has it; in points where the value is a share; the end itself where the
-// value is 0.
-func plusMinus(v *compare.Value, unit string) string {
+// formatErrorMargin formats the distance from a value to the farther end of its confidence
+// interval. The margin is normally a percentage of the value, as in benchstat. For a ratio it is in
+// percentage points, and for a value of 0 the upper end of the interval is shown instead.
+func formatErrorMargin(v *compare.Estimate, unit string) string {
 	value, low, high := float64(v.Value), float64(v.Low), float64(v.High)
-	if v.Bound || math.IsNaN(value) {
+	if v.IsBound || math.IsNaN(value) {
 		return ""
 	}
 	if math.IsNaN(low) || math.IsNaN(high) {
 		return "±∞"
 	}
-	off := max(value-low, high-value)
+	margin := max(value-low, high-value)
 	switch {
 	case unit == "ratio":
-		return "±" + twoDigits(100*off) + " pp"
+		return "±" + formatTwoDigits(100*margin) + " pp"
 	case unit == "nines":
-		return "±" + twoDigits(off)
-	case value == 0 && off > 0:
-		return "… " + result.Quantity(high, unit)
+		return "±" + formatTwoDigits(margin)
+	case value == 0 && margin > 0:
+		return "… " + result.FormatQuantity(high, unit)
 	case value == 0:
 		return "±0 %"
 	}
-	return "±" + coarse(100*off/math.Abs(value)) + " %"
+	return "±" + formatCoarsePercent(100*margin/math.Abs(value)) + " %"
 }
 
-// coarse writes a percentage with one decimal below 10, none above.
-func coarse(v float64) string {
+// formatCoarsePercent formats a percentage with one decimal below 10 and none from 10 up.
+func formatCoarsePercent(v float64) string {
 	if v < 9.95 {
-		return result.Number(math.Round(10*v) / 10)
+		return result.FormatNumber(math.Round(10*v) / 10)
 	}
-	return result.Number(math.Round(v))
+	return result.FormatNumber(math.Round(v))
 }
 
-// points writes a difference of shares in percentage points.
-func points(share float64) string { return shortNumber(100*share) + " pp" }
+// formatPercentagePoints formats a difference between two ratios in percentage points.
+func formatPercentagePoints(share float64) string { return formatThreeDigits(100*share) + " pp" }
 
-// shortNumber writes at most 3 significant digits, so that a small difference of
-// large shares keeps some.
-func shortNumber(v float64) string {
+// formatThreeDigits formats v with at most 3 significant digits, so that a small difference between
+// large ratios is not rounded to zero.
+func formatThreeDigits(v float64) string {
 	if a := math.Abs(v); a > 0 && a < 1e-4 {
 		return fmt.Sprintf("%.0e", v)
 	}
-	return result.Number(result.Round(v, 3))
+	return result.FormatNumber(result.RoundSignificant(v, 3))
 }
 
-// change is by how much B's centre lies above A's and what that means; as benchstat
-// has it, nothing of a difference of which nothing can be said.
-func change(r *compare.Row) string {
-	if r.Verdict == compare.Nothing || r.Verdict == compare.NoData {
+// formatChange formats the difference between B and A, followed by its verdict. Like benchstat, it
+// omits a difference that is not statistically significant.
+func formatChange(r *compare.Row) string {
+	if r.Verdict == compare.NotSignificant || r.Verdict == compare.NoData {
 		return string(r.Verdict)
 	}
-	return difference(r) + " " + mark(r)
+	return formatDifference(r) + " " + verdictLabel(r)
 }
 
-// difference is by how much B's centre lies above A's.
-func difference(r *compare.Row) string {
+// formatDifference formats B's value minus A's, as a relative change where possible.
+func formatDifference(r *compare.Row) string {
 	d := float64(r.Difference)
 	switch {
 	case math.IsNaN(d):
 		return noValue
 	case d == 0:
 		return "0 %"
-	case !math.IsNaN(float64(r.Relative)):
-		return relative(float64(r.Relative))
+	case !math.IsNaN(float64(r.RelativeChange)):
+		return formatRelativeChange(float64(r.RelativeChange))
 	case r.Unit == "ratio":
-		return sign(d) + points(math.Abs(d))
+		return signPrefix(d) + formatPercentagePoints(math.Abs(d))
 	}
-	return sign(d) + result.Quantity(math.Abs(d), r.Unit)
+	return signPrefix(d) + result.FormatQuantity(math.Abs(d), r.Unit)
 }
 
-// relative writes a share that was added, or as a factor what grew very much.
-func relative(share float64) string {
+// formatRelativeChange formats a relative change as a signed percentage, or as a factor if it is
+// very large.
+func formatRelativeChange(share float64) string {
 	if share >= 10 {
-		return "×" + shortNumber(1+share)
+		return "×" + formatThreeDigits(1+share)
 	}
-	return sign(share) + percent(math.Abs(share))
+	return signPrefix(share) + formatPercent(math.Abs(share))
 }
 
-func sign(v float64) string {
+func signPrefix(v float64) string {
 	if v < 0 {
 		return "-"
 	}
 	return "+"
 }
 
-// pairInterval is the interval of the typical difference in a pair.
-func pairInterval(r *compare.Row) string {
-	if r.PairDifference == nil {
+// formatPairedInterval formats the confidence interval of the typical difference between paired
+// runs.
+func formatPairedInterval(r *compare.Row) string {
+	if r.PairedDifference == nil {
 		return ""
 	}
-	low, high := float64(r.PairDifference.Low), float64(r.PairDifference.High)
+	low, high := float64(r.PairedDifference.Low), float64(r.PairedDifference.High)
 	if math.IsNaN(low) || math.IsNaN(high) {
 		return ""
 	}
-	if noise := 1e-9 * math.Abs(low); high-low <= noise { // of the last digits
+	if noise := 1e-9 * math.Abs(low); high-low <= noise { // floating-point rounding error
 		high = low
 	}
 	if r.Unit == "ratio" {
-		return sign(low) + shortNumber(100*math.Abs(low)) + " … " + sign(high) + points(math.Abs(high))
+		return signPrefix(low) + formatThreeDigits(100*math.Abs(low)) + " … " + signPrefix(high) + formatPercentagePoints(math.Abs(high))
 	}
-	return result.Span(low, high, r.Unit)
+	return result.FormatRange(low, high, r.Unit)
 }
 
-// pValue writes a probability in so many digits as it deserves.
-func pValue(p float64) string {
+// formatPValue formats a p-value with three decimals.
+func formatPValue(p float64) string {
 	switch {
 	case math.IsNaN(p):
 		return ""
@@ -268,17 +273,18 @@ func pValue(p float64) string {
 	return fmt.Sprintf("%.3f", p)
 }
 
-// sizes is how many pairs a row is of, or how many values of each side.
-func sizes(r *compare.Row) string {
-	if r.PairDifference == nil && r.A.Observed != r.B.Observed {
-		return fmt.Sprintf("%d+%d", r.A.Observed, r.B.Observed)
+// formatSampleSizes formats the number of pairs behind a row, or the sample size of each side if
+// they are unpaired and differ.
+func formatSampleSizes(r *compare.Row) string {
+	if r.PairedDifference == nil && r.A.ObservedRuns != r.B.ObservedRuns {
+		return fmt.Sprintf("%d+%d", r.A.ObservedRuns, r.B.ObservedRuns)
 	}
-	return result.Number(float64(r.N))
+	return result.FormatNumber(float64(r.SampleSize))
 }
 
-// mark is the row's verdict.
-func mark(r *compare.Row) string {
-	if r.Regression {
+// verdictLabel returns the verdict of a comparison row as text.
+func verdictLabel(r *compare.Row) string {
+	if r.IsRegression {
 		return "regression"
 	}
 	return string(r.Verdict)
@@ -287,58 +293,58 @@ func mark(r *compare.Row) string {
 func comparisonStyle(r *compare.Row) style {
 	switch r.Verdict {
 	case compare.Better:
-		return good
+		return styleSuccess
 	case compare.Worse:
-		return bad
-	case compare.Nothing, compare.NoData, compare.Equal:
-		return faint
+		return styleError
+	case compare.NotSignificant, compare.NoData, compare.Equal:
+		return styleFaint
 	case compare.Differs:
 	}
-	return normal
+	return styleNormal
 }
 
 func gateStyle(v compare.GateVerdict) style {
 	switch v {
 	case compare.GatePass:
-		return good
+		return styleSuccess
 	case compare.GateFail:
-		return bad
+		return styleError
 	case compare.GateNoData:
 	}
-	return unsure
+	return styleWarning
 }
 
-// unchanged lists what is the same in every replication, and what could not be
-// compared.
-func (p *page) unchanged(c *compare.Comparison) {
-	for i, list := range unchanged(c) {
+// writeOmittedRows lists the metrics that appear in no comparison table, because they are equal,
+// duplicate another row or could not be compared.
+func (p *printer) writeOmittedRows(c *compare.Comparison) {
+	for i, list := range describeOmittedRows(c) {
 		if i == 0 {
-			p.line("")
+			p.writeLine("")
 		}
-		p.paragraph("= ", faint, clean(list))
+		p.writeParagraph("= ", styleFaint, sanitizeLine(list))
 	}
 }
 
-// unchanged are lists of the rows that are in no table: those that are 0 in every
-// replication, those that are otherwise the same, with their value, those that are
-// the same number as another one, and what could not be compared, with the reason.
-func unchanged(c *compare.Comparison) []string {
-	var zero, same, twins, absent []string
+// describeOmittedRows returns up to four lists of the metrics that appear in no comparison table:
+// those that are 0 in every replication, other equal ones with their value, duplicates of another
+// row, and those that could not be compared, with the reason.
+func describeOmittedRows(c *compare.Comparison) []string {
+	var zero, same, duplicates, absent []string
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		switch {
-		case r.Verdict != compare.Equal && !shown(r):
-			twins = append(twins, rowName(r)+" (as "+strings.TrimPrefix(r.SameAs, "records.")+")")
+		case r.Verdict != compare.Equal && !isRowShown(r):
+			duplicates = append(duplicates, rowName(r)+" (as "+strings.TrimPrefix(r.DuplicateOf, "records.")+")")
 		case r.Verdict != compare.Equal:
-		case r.A.Value == 0: // of other zeros the centre is the mean
+		case r.A.Value == 0: // rows that are only mostly zero use the mean, so this one is always zero
 			zero = append(zero, rowName(r))
 		default:
-			same = append(same, rowName(r)+" "+centre(&r.A, r.Unit))
+			same = append(same, rowName(r)+" "+formatEstimate(&r.A, r.Unit))
 		}
 	}
 	byReason := map[string][]string{}
 	var reasons []string
-	for _, a := range c.Absent {
+	for _, a := range c.Skipped {
 		if byReason[a.Reason] == nil {
 			reasons = append(reasons, a.Reason)
 		}
@@ -354,7 +360,7 @@ func unchanged(c *compare.Comparison) []string {
 	}{
 		{"all zero", zero},
 		{"the same on both sides in each run", same},
-		{"the same number as another row", twins},
+		{"the same number as another row", duplicates},
 		{"not compared", absent},
 	} {
 		if len(list.names) > 0 {

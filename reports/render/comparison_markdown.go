@@ -5,40 +5,41 @@ import (
 	"io"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 )
 
-// ComparisonMarkdown writes a comparison as Markdown, for a pull request or a wiki:
-// the same as on a terminal, with intervals written out. The only errors are w's.
-func ComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
+// WriteComparisonMarkdown writes a comparison as Markdown, for a pull request or a wiki. It has the
+// content of the terminal output, with confidence intervals in full. It fails only if writing to w
+// fails.
+func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 	var b strings.Builder
 	for _, s := range []struct {
 		letter string
 		side   *compare.Side
 	}{{"A", &c.A}, {"B", &c.B}} {
-		fmt.Fprintf(&b, "- **%s** %s (%s)\n", s.letter, plain(sideName(s.side)), plain(strings.Join(sideParts(s.side), ", ")))
+		fmt.Fprintf(&b, "- **%s** %s (%s)\n", s.letter, escapeMarkdown(sideName(s.side)), escapeMarkdown(strings.Join(sideMetadata(s.side), ", ")))
 	}
-	for _, doubt := range c.Doubts {
-		fmt.Fprintf(&b, "\nWarning: %s.\n", plain(doubt))
+	for _, inputWarning := range c.ScenarioWarnings {
+		fmt.Fprintf(&b, "\nWarning: %s.\n", escapeMarkdown(inputWarning))
 	}
-	if words := comparisonInWords(c); len(words) > 0 {
-		fmt.Fprintf(&b, "\n%s\n", plain(strings.Join(words, " ")))
+	if sentences := summarizeComparison(c); len(sentences) > 0 {
+		fmt.Fprintf(&b, "\n%s\n", escapeMarkdown(strings.Join(sentences, " ")))
 	}
-	answers(c).markdown(&b)
-	alertsOfBoth(c.A.Alerts, c.B.Alerts).markdown(&b)
-	fmt.Fprintf(&b, "\n%s\n", plain(strings.Join(c.Design, " ")))
+	keyDifferencesTable(c).writeMarkdown(&b)
+	alertComparisonTable(c.A.Alerts, c.B.Alerts).writeMarkdown(&b)
+	fmt.Fprintf(&b, "\n%s\n", escapeMarkdown(strings.Join(c.Methodology, " ")))
 	if g := c.Gate; g != nil {
-		fmt.Fprintf(&b, "\n**%s**: %s\n", g.Verdict, plain(g.Words))
+		fmt.Fprintf(&b, "\n**%s**: %s\n", g.Verdict, escapeMarkdown(g.Message))
 	}
 	for _, warning := range c.Warnings {
-		fmt.Fprintf(&b, "\n> **Warning:** %s\n", plain(warning))
+		fmt.Fprintf(&b, "\n> **Warning:** %s\n", escapeMarkdown(warning))
 	}
-	for _, group := range groups(c) {
-		markdownRows(&b, c, group)
+	for _, group := range comparisonGroups(c) {
+		writeGroupTableMarkdown(&b, c, group)
 	}
-	for _, list := range unchanged(c) {
-		fmt.Fprintf(&b, "\n%s\n", plain(list))
+	for _, list := range describeOmittedRows(c) {
+		fmt.Fprintf(&b, "\n%s\n", escapeMarkdown(list))
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("writing the Markdown: %w", err)
@@ -46,38 +47,38 @@ func ComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 	return nil
 }
 
-// markdownRows writes a group's table.
-func markdownRows(b *strings.Builder, c *compare.Comparison, group string) {
-	headed := false
+// writeGroupTableMarkdown writes the comparison rows of one metric group as a Markdown table.
+func writeGroupTableMarkdown(b *strings.Builder, c *compare.Comparison, group string) {
+	hasHeader := false
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Group != group || r.Verdict == compare.Equal || !shown(r) {
+		if r.Group != group || r.Verdict == compare.Equal || !isRowShown(r) {
 			continue
 		}
-		if !headed {
+		if !hasHeader {
 			fmt.Fprintf(b, "\n| %s | A (95 %%) | B (95 %%) | B against A | in a pair (95 %%) | p | n | |\n", group)
 			b.WriteString("|---|--:|--:|--:|--:|--:|--:|---|\n")
-			headed = true
+			hasHeader = true
 		}
-		verdict := mark(r)
+		verdict := verdictLabel(r)
 		if r.Verdict == compare.Better || r.Verdict == compare.Worse {
 			verdict = "**" + verdict + "**"
 		}
-		fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", plain(rowName(r)),
-			withInterval(&r.A, r.Unit), withInterval(&r.B, r.Unit), difference(r), pairInterval(r), plain(pValue(float64(r.AdjustedP))), sizes(r), verdict)
+		fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", escapeMarkdown(rowName(r)),
+			formatWithInterval(&r.A, r.Unit), formatWithInterval(&r.B, r.Unit), formatDifference(r), formatPairedInterval(r), escapeMarkdown(formatPValue(float64(r.AdjustedPValue))), formatSampleSizes(r), verdict)
 	}
-	for _, m := range c.Means {
-		if m.Group == group && headed {
-			fmt.Fprintf(b, "| *geometric mean* of %d of %d rows | | | %s | | | | |\n", m.Rows, m.Of, relative(float64(m.Ratio)-1))
+	for _, m := range c.GeometricMeans {
+		if m.Group == group && hasHeader {
+			fmt.Fprintf(b, "| *geometric mean* of %d of %d rows | | | %s | | | | |\n", m.IncludedRows, m.TotalRows, formatRelativeChange(float64(m.Ratio)-1))
 		}
 	}
 }
 
-// withInterval writes a value with its interval.
-func withInterval(v *compare.Value, unit string) string {
-	text := centre(v, unit)
-	interval := result.QuantityInterval(result.Interval{Low: float64(v.Low), High: float64(v.High)}, unit)
-	if interval == "" || v.Bound {
+// formatWithInterval formats a value followed by its confidence interval in parentheses.
+func formatWithInterval(v *compare.Estimate, unit string) string {
+	text := formatEstimate(v, unit)
+	interval := result.FormatInterval(result.Interval{Low: float64(v.Low), High: float64(v.High)}, unit)
+	if interval == "" || v.IsBound {
 		return text
 	}
 	return text + " (" + interval + ")"

@@ -4,52 +4,52 @@ import (
 	"io"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/plot"
-	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// ComparisonHTML writes a comparison of two results as one page: what differs in words, how the worst
-// of each came about, both over time in one picture, and all rows.
-func ComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
-	return comparisonReport(c, a, b).html(w)
+// WriteComparisonHTML writes a comparison of two results as one HTML page: a summary of the
+// differences, the root cause in each result, charts of both over time, and all rows.
+func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
+	return comparisonReport(c, a, b).writeHTML(w)
 }
 
 func comparisonReport(c *compare.Comparison, a, b *result.Set) *document {
-	d := &document{title: c.A.Scenario + " and " + c.B.Scenario, parts: []string{result.Counted(c.A.Replications, "run") + " of A", result.Counted(c.B.Replications, "run") + " of B", "kafkasim " + c.Version}}
+	d := &document{title: c.A.Scenario + " and " + c.B.Scenario, metadata: []string{result.Plural(c.A.Replications, "run") + " of A", result.Plural(c.B.Replications, "run") + " of B", "kafkasim " + c.Version}}
 	if c.A.Scenario == c.B.Scenario {
 		d.title = c.A.Scenario + ", compared"
 	}
-	first := append([]block{{statements: []statement{{lead: "A", words: sideName(&c.A)}, {lead: "B", words: sideName(&c.B)}}}}, doubtBlocks(c.Doubts)...)
-	first = append(first, []block{
-		paragraph(strings.Join(comparisonInWords(c), " ")),
-		{table: answers(c)},
-		{table: alertsOfBoth(c.A.Alerts, c.B.Alerts)},
-		marked("", faint, capital(design(c))+"."),
+	overview := append([]block{{summary: []summaryLine{{label: "A", text: sideName(&c.A)}, {label: "B", text: sideName(&c.B)}}}}, inputWarningBlocks(c.ScenarioWarnings)...)
+	overview = append(overview, []block{
+		paragraphBlock(strings.Join(summarizeComparison(c), " ")),
+		{table: keyDifferencesTable(c)},
+		{table: alertComparisonTable(c.A.Alerts, c.B.Alerts)},
+		labelledBlock("", styleFaint, capitalize(describeSampling(c))+"."),
 	}...)
 	if g := c.Gate; g != nil {
-		first = append(first, marked(string(g.Verdict)+": ", gateStyle(g.Verdict), g.Words))
+		overview = append(overview, labelledBlock(string(g.Verdict)+": ", gateStyle(g.Verdict), g.Message))
 	}
 	for _, warning := range c.Warnings {
-		first = append(first, marked("Warning: ", unsure, warning))
+		overview = append(overview, labelledBlock("Warning: ", styleWarning, warning))
 	}
-	d.add(section{"words", "What differs", first})
-	d.add(section{"cause-a", "Root cause in A", causeBlocks(a)})
-	d.add(section{"cause-b", "Root cause in B", causeBlocks(b)})
+	d.addSection(section{"words", "What differs", overview})
+	d.addSection(section{"cause-a", "Root cause in A", causeBlocks(a)})
+	d.addSection(section{"cause-b", "Root cause in B", causeBlocks(b)})
 	if figures := plot.Comparison(a, b); len(figures) > 0 {
-		d.add(section{"time", "Over time", []block{
-			paragraph("Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures},
+		d.addSection(section{"time", "Over time", []block{
+			paragraphBlock("Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures},
 		}})
 	}
-	numbers := []block{paragraph(strings.Join(c.Design, " "))}
-	for _, group := range groups(c) {
+	numbers := []block{paragraphBlock(strings.Join(c.Methodology, " "))}
+	for _, group := range comparisonGroups(c) {
 		numbers = append(numbers, block{table: comparisonTable(c, group)})
 	}
-	for _, list := range unchanged(c) {
-		numbers = append(numbers, marked("= ", faint, list))
+	for _, list := range describeOmittedRows(c) {
+		numbers = append(numbers, labelledBlock("= ", styleFaint, list))
 	}
-	d.add(section{"numbers", "In numbers", numbers})
-	d.add(section{"scenarios", "The scenarios", []block{{folded: []section{
+	d.addSection(section{"numbers", "In numbers", numbers})
+	d.addSection(section{"scenarios", "The scenarios", []block{{collapsed: []section{
 		{title: "A: " + sideName(&c.A), blocks: scenarioBlocks(&a.About, a.SpecSHA256)},
 		{title: "B: " + sideName(&c.B), blocks: scenarioBlocks(&b.About, b.SpecSHA256)},
 	}}}})

@@ -1,16 +1,18 @@
-// Package render writes a result for people and for programs. It asks only the result: a report
-// can be drawn again from its JSON, and `report` and --report give the same bytes. So a result
-// also holds what a reader wants to know of the scenario (its text, what was overridden, the
-// faults that have a time), the histogram of every distribution, and time lines on one grid.
+// Package render formats results for people and for programs. It reads only the result, so a report
+// can be rendered again from its JSON, and `report` and --report produce the same bytes. For that
+// reason a result also holds the scenario details that a report shows (its text, its overrides and
+// its scheduled faults), the histogram of every distribution, and time series on a common grid.
 //
-// What happened comes first, in a few lines: openings (words.go) lists who has something to
-// say, and sections (report.go) what stands below. How the worst came about is told of one run,
-// which `run` and `merge` simulate once more (reports/replay), and is part of the result.
+// A report starts with a short summary. The function summarizers (summary.go) lists the functions
+// that contribute to it, and sectionBuilders (report.go) lists the sections below it. The root
+// cause of the worst outcome comes from a single run, which `run` and `merge` replay
+// (reports/replay), and is stored in the result.
 //
-// A report is first a document of sections, which is then written as HTML or as Markdown: both
-// say the same. A page is one file without a script. Its figures are SVG whose colours are CSS
-// variables, so that they follow light and dark; each text has the width that it was laid out
-// for, whatever font a browser takes; values are titles of transparent rectangles. Figures are
-// 380 points wide: a telephone shows one as large as it is, a desktop two side by side.
-// TestPagesInABrowser (cmd/kafkasim) shows every kind of page to chromium, 400 and 1280 wide.
+// A report is first built as a document of sections and then written as HTML or Markdown, so both
+// formats have the same content. An HTML report is a single file without scripts. Its figures are
+// SVG with CSS variables as colours, so that they follow the light or dark theme. Each text in a
+// figure keeps the width that it was laid out for, whichever font the browser picks, and tooltips
+// are the titles of transparent rectangles. Figures are 380 points wide: a phone shows one at full
+// size, and a desktop shows two side by side. TestReportsRenderInBrowser (cmd/kafkasim) opens every
+// kind of page in Chromium at widths of 400 and 1280 pixels.
 package render

@@ -6,84 +6,86 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// A document is a report before it has a form: HTML and Markdown say the same.
+// A document is a report independent of its output format, so that HTML and Markdown have the same
+// content.
 type document struct {
-	title    string
-	parts    []string // what was run
-	lead     string   // in a sentence, what it is about
-	sections []section
+	title       string
+	metadata    []string // model, run count, seed and so on, shown below the title
+	description string   // one sentence on what the report is about
+	sections    []section
 }
 
-// A section is a heading and what stands below it.
+// A section is a heading and the content blocks below it.
 type section struct {
 	id, title string
 	blocks    []block
 }
 
-// A block is one thing below a heading. One of its fields is set.
+// A block is one piece of content in a section, such as a paragraph or a table. Only one of its
+// content fields is set.
 type block struct {
-	text       *text
-	statements []statement
-	racks      []rack
-	moments    []moment
-	table      *table
-	verdicts   []verdict
-	losses     []loss
-	figures    []*plot.Figure
-	uneven     bool      // the figures are of very different heights
-	source     string    // a scenario's text, as it stands
-	folded     []section // that a reader opens if he wants to
+	paragraph     *styledText
+	summary       []summaryLine
+	racks         []rack
+	timeline      []timelineStep
+	table         *table
+	verdicts      []verdictEntry
+	losses        []lossEntry
+	figures       []*plot.Figure
+	unevenHeights bool      // the figures differ greatly in height
+	sourceText    string    // verbatim text, such as a scenario file
+	collapsed     []section // subsections that are hidden until the user expands them
 }
 
-// text is a paragraph.
-type text struct {
-	lead  string // before it, in the style
+// A styledText is a paragraph with a style and an optional label.
+type styledText struct {
+	label string // highlighted prefix, such as "Warning: "
 	style style
-	words string
+	text  string
 }
 
-// A verdict is what became of one objective, or of one scenario of a verification.
-type verdict struct {
-	word     string
-	style    style
-	subject  string
-	evidence string
-	link     string // id of the section that tells more; or ""
+// A verdictEntry shows the outcome of one objective, or of one scenario in a verification.
+type verdictEntry struct {
+	label     string
+	style     style
+	subject   string
+	evidence  string
+	sectionID string // ID of the section with the details; may be empty
 }
 
-// A loss is an end of records that nobody wanted.
-type loss struct {
-	name    string
-	figures []figure
-	why     string
+// A lossEntry describes one kind of record loss in a report.
+type lossEntry struct {
+	name        string
+	values      []namedValue
+	explanation string
 }
 
-// A figure is a number with its name.
-type figure struct{ name, value string }
+// A namedValue is a formatted number with its label.
+type namedValue struct{ name, value string }
 
-func paragraph(words string) block { return block{text: &text{words: words}} }
+func paragraphBlock(text string) block { return block{paragraph: &styledText{text: text}} }
 
-func marked(lead string, s style, words string) block {
-	return block{text: &text{lead: lead, style: s, words: words}}
+func labelledBlock(label string, s style, text string) block {
+	return block{paragraph: &styledText{label: label, style: s, text: text}}
 }
 
-// add appends a section unless nothing stands below its heading.
-func (d *document) add(s section) {
-	s.blocks = nonEmpty(s.blocks)
+// addSection appends a section to the document, unless the section has no content.
+func (d *document) addSection(s section) {
+	s.blocks = nonEmptyBlocks(s.blocks)
 	if len(s.blocks) > 0 {
 		d.sections = append(d.sections, s)
 	}
 }
 
-// nonEmpty leaves out blocks without content.
-func nonEmpty(blocks []block) []block {
+// nonEmptyBlocks returns the blocks that have content.
+func nonEmptyBlocks(blocks []block) []block {
 	var out []block
 	for _, b := range blocks {
 		switch {
 		case b.table != nil && len(b.table.rows) == 0:
-		case b.text != nil && b.text.words == "" && b.text.lead == "":
-		case b.text == nil && b.table == nil && b.source == "" &&
-			len(b.statements)+len(b.racks)+len(b.moments)+len(b.verdicts)+len(b.losses)+len(b.figures)+len(b.folded) == 0:
+		case b.paragraph != nil && b.paragraph.text == "" && b.paragraph.label == "":
+		case b.paragraph == nil && b.table == nil && b.sourceText == "" &&
+			len(b.summary)+len(b.racks)+len(b.timeline)+len(b.verdicts)+len(b.losses)+len(b.figures)+len(b.collapsed) == 0:
 		default:
 			out = append(out, b)
 		}
@@ -91,10 +93,10 @@ func nonEmpty(blocks []block) []block {
 	return out
 }
 
-// zerosBlock lists what is 0 everywhere.
-func zerosBlock(names []string) block {
+// zeroMetricsBlock returns a paragraph that lists the metrics that are 0 in every run.
+func zeroMetricsBlock(names []string) block {
 	if len(names) == 0 {
 		return block{}
 	}
-	return marked(zeroLead, faint, strings.Join(names, ", "))
+	return labelledBlock(allZeroLabel, styleFaint, strings.Join(names, ", "))
 }

@@ -7,25 +7,25 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// mostFaults is how many faults the first lines of a report name.
-const mostFaults = 3
+// maxSummaryFaults is the number of faults that the summary of a report lists.
+const maxSummaryFaults = 3
 
-// faultsInWords are the faults of a scenario as a sentence tells them.
-func faultsInWords(about *result.About) string {
+// describeFaults returns the faults of a scenario as a semicolon-separated list.
+func describeFaults(about *result.About) string {
 	var all []string
-	for _, words := range about.Random {
-		all = append(all, strings.Replace(words, ": ", ", ", 1))
+	for _, text := range about.Random {
+		all = append(all, strings.Replace(text, ": ", ", ", 1))
 	}
 	for i := range about.Faults {
 		f := &about.Faults[i]
-		words := f.InWords() + " at " + result.Quantity(f.At.Seconds(), "s")
-		if f.Until != result.NotHealed {
-			words += ", for " + result.Quantity((f.Until-f.At).Seconds(), "s")
+		text := f.Describe() + " at " + result.FormatQuantity(f.At.Seconds(), "s")
+		if f.Until != result.NoEndTime {
+			text += ", for " + result.FormatQuantity((f.Until-f.At).Seconds(), "s")
 		}
-		all = append(all, words)
+		all = append(all, text)
 	}
-	if len(all) > mostFaults {
-		all = append(all[:mostFaults-1], fmt.Sprintf("%d more faults", len(all)-mostFaults+1))
+	if len(all) > maxSummaryFaults {
+		all = append(all[:maxSummaryFaults-1], fmt.Sprintf("%d more faults", len(all)-maxSummaryFaults+1))
 	}
 	return strings.Join(all, "; ")
 }

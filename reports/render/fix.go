@@ -7,80 +7,83 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// fixesInWords lists the tested changes, each with its gain, its trade-off and all the flags that
-// produce that gain. The loss that remains follows the last step of a series of changes.
-func fixesInWords(set *result.Set) []statement {
-	var all []statement
-	cures := curesOf(set)
-	for i := range cures {
-		cure := &cures[i]
-		if i > 0 && cure.Step == 0 && cure.Machines == cures[i-1].Machines {
-			continue // a stored result without steps lists alternatives, the best of each kind first
+// summarizeFixes returns summary lines for the tested fixes, each with its gain, its trade-off and
+// all the flags needed to get that gain. Any remaining loss is shown after the last step of a
+// multi-step fix.
+func summarizeFixes(set *result.Set) []summaryLine {
+	var lines []summaryLine
+	fixes := reportableFixes(set)
+	for i := range fixes {
+		fix := &fixes[i]
+		if i > 0 && fix.Step == 0 && fix.NeedsHardware == fixes[i-1].NeedsHardware {
+			continue // a stored result without steps lists alternatives; show only the best of each kind
 		}
-		fix := statement{lead: "Fix", words: cure.Headline(), style: good}
-		if i > 0 && cure.Step == 1 {
-			fix.words = "alternatively, " + fix.words
+		line := summaryLine{label: "Fix", text: fix.Headline(), style: styleSuccess}
+		if i > 0 && fix.Step == 1 {
+			line.text = "alternatively, " + line.text
 		}
-		if cure.Gain != "" {
-			fix.words += ": " + cure.Gain
+		if fix.Gain != "" {
+			line.text += ": " + fix.Gain
 		}
-		remaining := remainingInWords(set, cure)
-		if remaining != "" || cure.Effect != nil && cure.Effect.FailsObjective {
-			fix = statement{lead: fix.lead, words: fix.words} // not highlighted, because the problem remains
+		remaining := describeRemainingLoss(set, fix)
+		if remaining != "" || fix.Effect != nil && fix.Effect.FailsObjective {
+			line = summaryLine{label: line.label, text: line.text} // not highlighted, because the problem remains
 		}
-		all = append(all, fix)
-		if isLast := i == len(cures)-1 || cures[i+1].Step <= cure.Step; isLast && remaining != "" {
-			all = append(all, statement{"Still lost", remaining, bad})
+		lines = append(lines, line)
+		if isLast := i == len(fixes)-1 || fixes[i+1].Step <= fix.Step; isLast && remaining != "" {
+			lines = append(lines, summaryLine{"Still lost", remaining, styleError})
 		}
-		all = append(all, statement{lead: "Trade-off", words: cure.Price})
-		for _, flag := range cure.Flags() {
-			all = append(all, statement{lead: tryLead, words: flag})
+		lines = append(lines, summaryLine{label: "Trade-off", text: fix.Cost})
+		for _, flag := range fix.Flags() {
+			lines = append(lines, summaryLine{label: tryLabel, text: flag})
 		}
 	}
-	return all
+	return lines
 }
 
-// curesOf returns the changes to show. For the yearly model these are only the tested ones, because a
-// change that prevents one incident may make others worse.
-func curesOf(set *result.Set) []result.Cure {
+// reportableFixes returns the fixes to show. For the yearly model it returns only the tested ones,
+// because a change that prevents one incident may make others worse.
+func reportableFixes(set *result.Set) []result.Fix {
 	if set.Plane != "years" {
 		return set.Cause.Cures
 	}
-	return slices.DeleteFunc(slices.Clone(set.Cause.Cures), func(c result.Cure) bool { return c.Gain == "" })
+	return slices.DeleteFunc(slices.Clone(set.Cause.Cures), func(c result.Fix) bool { return c.Gain == "" })
 }
 
-// remainingInWords describes the records that are still lost with a cure, or returns "".
-func remainingInWords(set *result.Set, cure *result.Cure) string {
-	if cure.Effect == nil {
+// describeRemainingLoss describes the records that are still lost after a fix is applied. It
+// returns "" if there are none.
+func describeRemainingLoss(set *result.Set, fix *result.Fix) string {
+	if fix.Effect == nil {
 		return ""
 	}
 	var all []string
 	for _, kind := range lossKinds() {
-		for _, loss := range cure.Effect.Remaining {
+		for _, loss := range fix.Effect.Remaining {
 			if loss.Metric != kind.metric {
 				continue
 			}
-			what := kind.many
+			noun := kind.plural
 			if loss.Mean == 1 {
-				what = kind.one
+				noun = kind.singular
 			}
-			words := rough(float64(loss.Mean), "records") + " " + aRunOf(set, what)
-			if topics := topicNames(set, loss.Topics); topics != "" {
-				words += ", in " + topics
+			text := formatRounded(float64(loss.Mean), "records") + " " + insertPerRun(set, noun)
+			if topics := formatTopicNames(set, loss.Topics); topics != "" {
+				text += ", in " + topics
 			}
 			if loss.Why != "" {
-				words += " (" + loss.Why + ")"
+				text += " (" + loss.Why + ")"
 			}
-			all = append(all, words)
+			all = append(all, text)
 		}
 	}
 	return strings.Join(all, "; ")
 }
 
-// topicNames names topics, as in "topics a and b". It returns "" if the scenario has only one topic.
-func topicNames(set *result.Set, topics []string) string {
+// formatTopicNames formats topics as in "topics a and b". It returns "" if the scenario has only
+// one topic.
+func formatTopicNames(set *result.Set, topics []string) string {
 	count := 0
-	all := set.Labelled("records.generated")
+	all := set.LabelledMetrics("records.generated")
 	for i := range all {
 		if _, found := result.LabelValue(all[i].Name, "topic"); found {
 			count++
@@ -89,25 +92,27 @@ func topicNames(set *result.Set, topics []string) string {
 	if count < 2 {
 		return ""
 	}
-	return result.Named("topic", topics)
+	return result.FormatNames("topic", topics)
 }
 
-// inTopics is the part of the Lost line that names the topics with a kind of loss, or "".
-func inTopics(set *result.Set, metric string) string {
-	if names := topicNames(set, result.TopicsWith(metric, set)); names != "" {
+// lossTopicsSuffix returns the part of the summary's "Lost" line that names the topics affected by
+// a loss metric, or "".
+func lossTopicsSuffix(set *result.Set, metric string) string {
+	if names := formatTopicNames(set, result.TopicsWithNonzero(metric, set)); names != "" {
 		return ", in " + names
 	}
 	return ""
 }
 
-// topicsOfCause is the part of the Why line that names the topics it applies to, or "".
-func topicsOfCause(set *result.Set) string {
+// causeTopicsSuffix returns the part of the summary's "Why" line that names the affected topics, or
+// "".
+func causeTopicsSuffix(set *result.Set) string {
 	c := set.Cause
 	topics := c.Topics
 	if len(topics) == 0 && slices.Contains(result.LostNames(), c.Metric) {
-		topics = result.TopicsWith(c.Metric, set)
+		topics = result.TopicsWithNonzero(c.Metric, set)
 	}
-	if names := topicNames(set, topics); names != "" {
+	if names := formatTopicNames(set, topics); names != "" {
 		return " (" + names + ")"
 	}
 	return ""

@@ -8,46 +8,48 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// guarantees say in a few lines what settings alone promise everybody, and what they do not.
-func (p *page) guarantees() {
-	kept, broken := promises(p.set.Guarantees)
-	if len(kept)+len(broken) == 0 {
+// writeGuarantees briefly lists which guarantees the configuration gives all clients, and which it
+// does not give.
+func (p *printer) writeGuarantees() {
+	met, unmet := summarizeGuarantees(p.set.Guarantees)
+	if len(met)+len(unmet) == 0 {
 		return
 	}
-	p.line("")
-	if len(kept) > mostKept {
-		kept = append(kept[:mostKept], fmt.Sprintf("and %d more", len(kept)-mostKept))
+	p.writeLine("")
+	if len(met) > maxListedGuarantees {
+		met = append(met[:maxListedGuarantees], fmt.Sprintf("and %d more", len(met)-maxListedGuarantees))
 	}
-	if len(kept) > 0 {
-		p.paragraph("guaranteed: ", good, clean(strings.Join(kept, ", ")))
+	if len(met) > 0 {
+		p.writeParagraph("guaranteed: ", styleSuccess, sanitizeLine(strings.Join(met, ", ")))
 	}
-	if len(broken) > 0 {
-		p.paragraph("not guaranteed: ", unsure, clean(strings.Join(broken, "; ")))
+	if len(unmet) > 0 {
+		p.writeParagraph("not guaranteed: ", styleWarning, sanitizeLine(strings.Join(unmet, "; ")))
 	}
 }
 
-// mostKept is how many guarantees that hold a terminal lists: those of brokers and racks come first.
-const mostKept = 4
+// maxListedGuarantees is the number of met guarantees that terminal output lists. Those about
+// broker and rack failures come first.
+const maxListedGuarantees = 4
 
-// promises are the guarantees in short: of each kind the weakest, which comes first. Those that are
-// not kept stand together by the settings that it is for, and with whom it concerns if that is not
-// everybody.
-func promises(all []result.Guarantee) (kept, broken []string) {
+// summarizeGuarantees returns short descriptions of the met and unmet guarantees. It uses only the
+// weakest guarantee of each kind, which is the first of that kind in all. Unmet guarantees are
+// grouped by the settings that cause them, and name the affected clients unless all are affected.
+func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 	var reasons []string
-	lone := false // a record may have one copy: that it goes with its rack or its power needs no word
+	singleReplica := false // a record may have one replica, which implies loss on a rack or power failure
 	for i := range all {
 		g := &all[i]
 		if i > 0 && all[i-1].Kind == g.Kind {
 			continue
 		}
-		words, holds := g.InShort()
+		text, holds := g.Summary()
 		switch {
 		case holds:
-			kept = append(kept, words)
+			met = append(met, text)
 			continue
 		case g.Kind == "copies":
-			lone = true
-		case lone && (g.Kind == "racks.lost" || g.Kind == "on_disk"):
+			singleReplica = true
+		case singleReplica && (g.Kind == "racks.lost" || g.Kind == "on_disk"):
 			continue
 		}
 		why := g.Why()
@@ -55,35 +57,36 @@ func promises(all []result.Guarantee) (kept, broken []string) {
 			why = g.Subject() + ": " + why
 		}
 		if at := slices.IndexFunc(reasons, func(r string) bool { return strings.HasPrefix(why, r) }); at >= 0 {
-			broken[at] += ", " + words
+			unmet[at] += ", " + text
 			continue
 		}
-		reasons, broken = append(reasons, why), append(broken, words)
+		reasons, unmet = append(reasons, why), append(unmet, text)
 	}
-	for i := range broken {
-		broken[i] += " (" + reasons[i] + ")"
+	for i := range unmet {
+		unmet[i] += " (" + reasons[i] + ")"
 	}
-	return kept, broken
+	return met, unmet
 }
 
-// guaranteeBlocks are all of them in full, with the settings behind each: first what is not promised.
-func (p *page) guaranteeBlocks() []block {
+// guaranteeBlocks returns a paragraph for every guarantee with the settings that determine it.
+// Unmet guarantees come first.
+func (p *printer) guaranteeBlocks() []block {
 	if len(p.set.Guarantees) == 0 {
 		return nil
 	}
-	var kept, broken []block
+	var met, unmet []block
 	for i := range p.set.Guarantees {
 		g := &p.set.Guarantees[i]
-		words := g.Words + " (" + g.Why() + ")."
-		if _, holds := g.InShort(); holds {
-			kept = append(kept, marked(g.Subject()+": ", normal, words))
+		text := g.Words + " (" + g.Why() + ")."
+		if _, holds := g.Summary(); holds {
+			met = append(met, labelledBlock(g.Subject()+": ", styleNormal, text))
 		} else {
-			broken = append(broken, marked(g.Subject()+": ", unsure, words))
+			unmet = append(unmet, labelledBlock(g.Subject()+": ", styleWarning, text))
 		}
 	}
-	words := "Settings, placement and racks promise this by themselves, whatever a run does."
-	if len(broken) > 0 {
-		words += " What is marked they do not promise."
+	text := "Settings, placement and racks promise this by themselves, whatever a run does."
+	if len(unmet) > 0 {
+		text += " What is marked they do not promise."
 	}
-	return slices.Concat([]block{paragraph(words)}, broken, kept)
+	return slices.Concat([]block{paragraphBlock(text)}, unmet, met)
 }

@@ -9,8 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
-// The elements of JUnit's XML that common CI servers read
-// (https://github.com/testmoapp/junitxml).
+// The JUnit XML elements that common CI servers read (https://github.com/testmoapp/junitxml).
 type (
 	junitSuites struct {
 		XMLName  xml.Name   `xml:"testsuites"`
@@ -32,31 +31,31 @@ type (
 		Cases    []junitCase `xml:"testcase"`
 	}
 	junitCase struct {
-		Class   string      `xml:"classname,attr"`
-		Name    string      `xml:"name,attr"`
-		File    string      `xml:"file,attr,omitempty"`
-		Time    string      `xml:"time,attr"`
-		Failure *junitWords `xml:"failure"`
-		Error   *junitWords `xml:"error"`
-		Skipped *junitWords `xml:"skipped"`
-		Out     string      `xml:"system-out,omitempty"`
+		Class   string        `xml:"classname,attr"`
+		Name    string        `xml:"name,attr"`
+		File    string        `xml:"file,attr,omitempty"`
+		Time    string        `xml:"time,attr"`
+		Failure *junitMessage `xml:"failure"`
+		Error   *junitMessage `xml:"error"`
+		Skipped *junitMessage `xml:"skipped"`
+		Out     string        `xml:"system-out,omitempty"`
 	}
-	junitWords struct {
+	junitMessage struct {
 		Message string `xml:"message,attr"`
 		Type    string `xml:"type,attr,omitempty"`
 		Text    string `xml:",chardata"`
 	}
 )
 
-// JUnit writes what came of a check as JUnit's XML: a test case for each scenario. What cannot
-// be said yet is a skipped one. The only errors are w's.
-func JUnit(w io.Writer, r *gate.Report) error {
-	suite := junitSuite{Name: "kafkasim check", Tests: len(r.Cases), Failures: r.Count(gate.Worse), Errors: r.Count(gate.Broken), Skipped: r.Count(gate.Unsettled)}
+// WriteJUnit writes the result of `kafkasim check` as JUnit XML, with one test case per scenario.
+// An inconclusive scenario is reported as skipped. It fails only if writing to w fails.
+func WriteJUnit(w io.Writer, r *gate.Report) error {
+	suite := junitSuite{Name: "kafkasim check", Tests: len(r.Scenarios), Failures: r.CountInState(gate.Regressed), Errors: r.CountInState(gate.Invalid), Skipped: r.CountInState(gate.Inconclusive)}
 	seconds := 0.0
-	for i := range r.Cases {
-		c := &r.Cases[i]
-		seconds += c.Seconds
-		suite.Cases = append(suite.Cases, junitOf(c))
+	for i := range r.Scenarios {
+		c := &r.Scenarios[i]
+		seconds += c.ElapsedSeconds
+		suite.Cases = append(suite.Cases, newJUnitCase(c))
 	}
 	suite.Time = fmt.Sprintf("%.3f", seconds)
 	all := junitSuites{
@@ -72,35 +71,35 @@ func JUnit(w io.Writer, r *gate.Report) error {
 	return nil
 }
 
-func junitOf(c *gate.Case) junitCase {
-	out := junitCase{Class: c.Source, Name: c.Name, File: c.Source, Time: fmt.Sprintf("%.3f", c.Seconds)}
+func newJUnitCase(c *gate.ScenarioReport) junitCase {
+	out := junitCase{Class: c.Source, Name: c.Name, File: c.Source, Time: fmt.Sprintf("%.3f", c.ElapsedSeconds)}
 	var first string
-	var all []string
+	var lines []string
 	for _, f := range c.Findings {
-		words := f.Words
-		if f.Weight == gate.Known {
-			words = "known: " + words
+		line := f.Message
+		if f.Severity == gate.SeverityKnown {
+			line = "known: " + line
 		}
 		if f.Detail != "" {
-			words += " (" + f.Detail + ")"
+			line += " (" + f.Detail + ")"
 		}
 		if first == "" {
-			first = f.Words
+			first = f.Message
 		}
-		all = append(all, words)
+		lines = append(lines, line)
 	}
-	said := &junitWords{Message: first, Text: strings.Join(all, "\n")}
+	msg := &junitMessage{Message: first, Text: strings.Join(lines, "\n")}
 	switch state := c.State(); state {
-	case gate.Worse:
-		said.Type = state.String()
-		out.Failure = said
-	case gate.Broken:
-		said.Type = state.String()
-		out.Error = said
-	case gate.Unsettled:
-		out.Skipped = said
-	case gate.Holds, gate.New:
-		out.Out = said.Text
+	case gate.Regressed:
+		msg.Type = state.String()
+		out.Failure = msg
+	case gate.Invalid:
+		msg.Type = state.String()
+		out.Error = msg
+	case gate.Inconclusive:
+		out.Skipped = msg
+	case gate.OK, gate.NewScenario:
+		out.Out = msg.Text
 	}
 	return out
 }

@@ -8,73 +8,77 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// lagInWords says how far consumers lagged, when, and how soon they caught up.
-func lagInWords(set *result.Set) []statement {
-	lag := worstOf(set, "lag.time")
-	if _, read := set.Metric("lag.time"); !read || lag == 0 {
+// summarizeLag returns a summary line with the peak consumer lag, when it occurred, and how soon
+// the consumers caught up.
+func summarizeLag(set *result.Set) []summaryLine {
+	lag := metricMax(set, "lag.time")
+	if _, hasLag := set.Metric("lag.time"); !hasLag || lag == 0 {
 		return nil
 	}
-	if lag < noticed {
-		return []statement{{lead: "Consumers", words: "never a second behind" + outageNote(set, lag)}}
+	if lag < minNoticeableSeconds {
+		return []summaryLine{{label: "Consumers", text: "never a second behind" + outageNote(set, lag)}}
 	}
-	words, label := "lagged by up to "+rough(lag, "s"), worstGroupLabel(set)
-	peak, known := peakOf(set, "lag.time"+label)
+	text, label := "lagged by up to "+formatRounded(lag, "s"), worstGroupLabel(set)
+	peak, known := peakTime(set, "lag.time"+label)
 	if known {
-		words += " at " + timeOfPeak(set, peak)
+		text += " at " + formatPeakTime(set, peak)
 	}
-	if drain := worstOf(set, "lag.drain"); drain >= noticed/10. {
-		// lag.drain counts from the largest backlog. Its last record is processed, and the age peaks, only later.
-		backlog, found := peakOf(set, "lag.records"+label)
+	if drain := metricMax(set, "lag.drain"); drain >= minNoticeableSeconds/10. {
+		// lag.drain is measured from the peak of the backlog. The time lag peaks later, when the
+		// last record of that backlog is processed.
+		backlog, found := peakTime(set, "lag.records"+label)
 		gap, slack := peak-backlog, 3*set.Grid.Step
-		if known && found && gap > max(slack, 10*time.Second) && (gap-slack).Seconds() <= lag { // a larger gap is between two episodes
-			words += "; the backlog peaked at " + timeOfPeak(set, backlog) + " and was gone " + rough(drain, "s") + " later"
+		if known && found && gap > max(slack, 10*time.Second) && (gap-slack).Seconds() <= lag { // a larger gap means two separate lag episodes
+			text += "; the backlog peaked at " + formatPeakTime(set, backlog) + " and was gone " + formatRounded(drain, "s") + " later"
 		} else {
-			words += "; caught up within " + rough(drain, "s")
+			text += "; caught up within " + formatRounded(drain, "s")
 		}
 	}
-	return []statement{{lead: "Consumers", words: words + outageNote(set, lag)}}
+	return []summaryLine{{label: "Consumers", text: text + outageNote(set, lag)}}
 }
 
-// worstGroupLabel is the label of the group that lagged most, as in "{group=billing}".
+// worstGroupLabel returns the label of the consumer group with the highest lag, as in
+// "{group=billing}".
 func worstGroupLabel(set *result.Set) string {
-	groups := set.Labelled("lag.time")
+	groups := set.LabelledMetrics("lag.time")
 	if len(groups) == 0 {
 		return ""
 	}
-	worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(worstOf(set, a.Name), worstOf(set, b.Name)) })
+	worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(metricMax(set, a.Name), metricMax(set, b.Name)) })
 	_, label := result.SplitName(worst.Name)
 	return label
 }
 
-// peakOf is when the time series of a metric was highest. The time is not known if faults come at random, or if
-// the metric's maximum fell between two samples.
-func peakOf(set *result.Set, name string) (at time.Duration, known bool) {
-	line, found := set.SeriesNamed(name)
-	if !found || len(set.About.Random) > 0 || line.Worst() < 0 || line.Max[line.Worst()] < worstOf(set, name)/2 {
+// peakTime returns the time at which a metric's time series was highest. The time is unknown if
+// faults occur at random times, or if the metric's maximum fell between two samples.
+func peakTime(set *result.Set, name string) (at time.Duration, known bool) {
+	series, found := set.SeriesByName(name)
+	if !found || len(set.About.Random) > 0 || series.PeakIndex() < 0 || series.Max[series.PeakIndex()] < metricMax(set, name)/2 {
 		return 0, false
 	}
-	at = set.Grid.At(line.Worst())
-	if set.Plane == "flow" { // a point holds the maximum of the step before it
+	at = set.Grid.At(series.PeakIndex())
+	if set.Plane == "flow" { // each point holds the maximum of the preceding step
 		at = max(0, at-set.Grid.Step/2)
 	}
 	return at, true
 }
 
-// timeOfPeak writes a time no more precisely than the time series resolves it.
-func timeOfPeak(set *result.Set, at time.Duration) string {
+// formatPeakTime formats a time with no more precision than the resolution of the time series.
+func formatPeakTime(set *result.Set, at time.Duration) string {
 	if set.About.Duration < time.Hour {
-		return rough(at.Seconds(), "s")
+		return formatRounded(at.Seconds(), "s")
 	}
-	return "about " + result.Clock(at, set.About.Duration)
+	return "about " + result.FormatClock(at, set.About.Duration)
 }
 
-// outageNote explains a lag that is much shorter than an outage, or returns "". Lag is the age of records in the
-// log, and a record that its producer dropped, gave up or sent elsewhere never gets there.
+// outageNote explains why the lag is much shorter than an outage, or returns "". Lag is the age of
+// records in the log, and a record that its producer dropped, gave up on or sent elsewhere never
+// reaches the log.
 func outageNote(set *result.Set, lag float64) string {
-	const long = 60 // seconds; a normal failover takes less
-	outage := max(worstOf(set, "produce.stall"), worstOf(set, "leader.failover"))
-	if outage < long || outage < 2*lag {
+	const minOutageSeconds = 60 // a normal failover is shorter
+	outage := max(metricMax(set, "produce.stall"), metricMax(set, "leader.failover"))
+	if outage < minOutageSeconds || outage < 2*lag {
 		return ""
 	}
-	return "; lag counts only records that reached the log, not those dropped or sent elsewhere during the outage of " + rough(outage, "s")
+	return "; lag counts only records that reached the log, not those dropped or sent elsewhere during the outage of " + formatRounded(outage, "s")
 }

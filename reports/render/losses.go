@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// lossWords say of each end of a record that nobody wanted how it comes about under Kafka's rules.
-func lossWords(name string) string {
+// explainLossMetric explains how the kind of record loss that a metric counts can occur in Kafka.
+func explainLossMetric(name string) string {
 	switch strings.TrimPrefix(name, "records.lost.") {
 	case "acked":
 		return "The producer was told that these records are safe. Their leader had them and the next leader had not: " +
@@ -32,13 +32,13 @@ func lossWords(name string) string {
 	return ""
 }
 
-// losses lists every kind of loss that any replication had.
-func (p *page) losses() []loss {
+// lossEntries returns an entry for each kind of record loss that occurred in any replication.
+func (p *printer) lossEntries() []lossEntry {
 	generated := math.NaN()
 	if m, found := p.set.Metric("records.generated"); found {
 		generated = m.Mean
 	}
-	var all []loss
+	var all []lossEntry
 	for _, name := range result.LostNames() {
 		m, found := p.set.Metric(name)
 		if !found || !(m.Mean > 0) {
@@ -50,105 +50,107 @@ func (p *page) losses() []loss {
 				n++
 			}
 		}
-		l := loss{name: name, why: lossWords(name), figures: []figure{
-			{"mean a run", result.Number(m.Mean)},
-			{"95 % interval", result.QuantityInterval(m.CI95, m.Unit)},
-			{"worst", result.Quantity(worst(m, false), m.Unit)},
-			{"share of all records", share(m.Mean, generated)},
-			{"lost something", fmt.Sprintf("%d of %s", n, result.Counted(p.set.Replications, "run"))},
+		l := lossEntry{name: name, explanation: explainLossMetric(name), values: []namedValue{
+			{"mean a run", result.FormatNumber(m.Mean)},
+			{"95 % interval", result.FormatInterval(m.CI95, m.Unit)},
+			{"worst", result.FormatQuantity(worstRunValue(m, false), m.Unit)},
+			{"share of all records", formatShare(m.Mean, generated)},
+			{"lost something", fmt.Sprintf("%d of %s", n, result.Plural(p.set.Replications, "run"))},
 		}}
 		if name == "records.lost.acked" {
-			l.figures = append(l.figures, figure{"at most (bound)", p.bound()})
+			l.values = append(l.values, namedValue{"at most (bound)", p.formatLossBound()})
 		}
 		all = append(all, l)
 	}
 	return all
 }
 
-// bound is the most that the faults of a replication can have cost: the mean over
-// replications, and the worst.
-func (p *page) bound() string {
+// formatLossBound formats the upper bound on the acknowledged records that a replication's faults
+// can lose, as the mean and the maximum over replications.
+func (p *printer) formatLossBound() string {
 	m, found := p.set.Metric("loss.bound.acked")
 	if !found || math.IsNaN(m.Mean) {
 		return ""
 	}
-	text, highest := result.Number(m.Mean), worst(m, false)
+	text, highest := result.FormatNumber(m.Mean), worstRunValue(m, false)
 	if highest > m.Mean {
-		text += ", worst " + result.Number(highest)
+		text += ", worst " + result.FormatNumber(highest)
 	}
 	return text
 }
 
-// lossSummary says in sentences what was lost, and how sure that is.
-func (p *page) lossSummary(losses []loss) []block {
-	var words []string
-	lost := false
+// lossSummaryBlocks returns paragraphs on whether records were lost and how certain that result is.
+func (p *printer) lossSummaryBlocks(losses []lossEntry) []block {
+	var sentences []string
+	lostAcked := false
 	for i := range losses {
-		lost = lost || losses[i].name == "records.lost.acked"
+		lostAcked = lostAcked || losses[i].name == "records.lost.acked"
 	}
 	if len(losses) == 0 {
-		words = append(words, fmt.Sprintf("Nothing was lost in %s%s.", result.Counted(p.set.Replications, "run"), p.set.TruncationClause()))
-	} else if !lost {
-		words = append(words, "No acknowledged record was lost"+p.set.TruncationClause()+".")
+		sentences = append(sentences, fmt.Sprintf("Nothing was lost in %s%s.", result.Plural(p.set.Replications, "run"), p.set.TruncationClause()))
+	} else if !lostAcked {
+		sentences = append(sentences, "No acknowledged record was lost"+p.set.TruncationClause()+".")
 	}
-	if words = append(words, p.lossBound()); !p.provenSafe() {
-		words = append(words, p.lossProbability(), p.nines())
+	if sentences = append(sentences, p.describeLossBound()); !p.isLossImpossible() {
+		sentences = append(sentences, p.describeLossProbability(), p.describeDurabilityNines())
 	}
 	var out []block
-	for _, w := range words {
+	for _, w := range sentences {
 		if w != "" {
-			out = append(out, paragraph(w))
+			out = append(out, paragraphBlock(w))
 		}
 	}
 	return out
 }
 
-// lossProbability says how likely a run is to lose an acknowledged record.
-func (p *page) lossProbability() string {
+// describeLossProbability returns a sentence with the probability that a run loses an acknowledged
+// record.
+func (p *printer) describeLossProbability() string {
 	m, found := p.set.Metric("loss.probability")
 	if !found || !m.CI95.Known() {
 		return ""
 	}
 	if m.Mean == 0 {
 		return fmt.Sprintf("The probability that a run loses an acknowledged record is at most %s (at 95 %%): none of %s did.",
-			result.Percent(m.CI95.High), result.Counted(p.set.Replications, "run"))
+			result.FormatPercent(m.CI95.High), result.Plural(p.set.Replications, "run"))
 	}
 	return fmt.Sprintf("The probability that a run loses an acknowledged record is %s (95 %% interval %s).",
-		result.Percent(m.Mean), result.QuantityInterval(m.CI95, "ratio"))
+		result.FormatPercent(m.Mean), result.FormatInterval(m.CI95, "ratio"))
 }
 
-// provenSafe reports whether the bound of every run is 0: then nothing that was only
-// observed is worth saying.
-func (p *page) provenSafe() bool {
+// isLossImpossible reports whether the upper bound on lost acknowledged records is 0 in every run.
+// In that case statistical estimates of loss add nothing.
+func (p *printer) isLossImpossible() bool {
 	m, found := p.set.Metric("loss.bound.acked")
-	return found && worst(m, false) == 0
+	return found && worstRunValue(m, false) == 0
 }
 
-// lossBound says what the faults can cost at the very most.
-func (p *page) lossBound() string {
+// describeLossBound returns a sentence with the proven upper bound on the acknowledged records that
+// the faults can lose.
+func (p *printer) describeLossBound() string {
 	m, found := p.set.Metric("loss.bound.acked")
 	if !found || math.IsNaN(m.Mean) {
 		return ""
 	}
-	highest := worst(m, false)
+	highest := worstRunValue(m, false)
 	switch {
-	case p.provenSafe():
+	case p.isLossImpossible():
 		return "The faults of a run cannot cost an acknowledged record: that is proven and not estimated (loss.bound.acked is 0)."
 	case highest > m.Mean:
 		return fmt.Sprintf("At the very most, proven and not estimated, the faults of a run can cost %s acknowledged records in the worst run, and %s in the mean over runs (loss.bound.acked).",
-			result.Number(highest), result.Number(m.Mean))
+			result.FormatNumber(highest), result.FormatNumber(m.Mean))
 	}
-	return fmt.Sprintf("At the very most, proven and not estimated, the faults of a run can cost %s acknowledged records (loss.bound.acked).", result.Number(highest))
+	return fmt.Sprintf("At the very most, proven and not estimated, the faults of a run can cost %s acknowledged records (loss.bound.acked).", result.FormatNumber(highest))
 }
 
-// nines says how durable acknowledged records are.
-func (p *page) nines() string {
+// describeDurabilityNines returns a sentence with the durability of acknowledged records, in nines.
+func (p *printer) describeDurabilityNines() string {
 	m, found := p.set.Metric("durability.acked.nines")
 	switch {
 	case !found || math.IsNaN(m.Mean):
 		return ""
 	case m.Bound:
-		return "Durability of acknowledged records: at least " + result.Number(m.Mean) + " nines; more runs may prove more."
+		return "Durability of acknowledged records: at least " + result.FormatNumber(m.Mean) + " nines; more runs may prove more."
 	}
-	return fmt.Sprintf("Durability of acknowledged records: %s nines (95 %% interval %s).", result.Number(m.Mean), result.QuantityInterval(m.CI95, m.Unit))
+	return fmt.Sprintf("Durability of acknowledged records: %s nines (95 %% interval %s).", result.FormatNumber(m.Mean), result.FormatInterval(m.CI95, m.Unit))
 }

@@ -10,27 +10,27 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// Markdown writes the report of a result as GitHub's Markdown, without pictures.
-// The only errors are those of w.
-func Markdown(w io.Writer, set *result.Set) error { return report(set).markdown(w) }
+// WriteMarkdown writes the report of a result as GitHub Flavored Markdown, without figures. It
+// fails only if writing to w fails.
+func WriteMarkdown(w io.Writer, set *result.Set) error { return resultReport(set).writeMarkdown(w) }
 
-// VerificationMarkdown writes that of a verification.
-func VerificationMarkdown(w io.Writer, v *verify.Verification) error {
-	return verificationReport(v).markdown(w)
+// WriteVerificationMarkdown writes the report of a verification as Markdown.
+func WriteVerificationMarkdown(w io.Writer, v *verify.Verification) error {
+	return verificationReport(v).writeMarkdown(w)
 }
 
-func (d *document) markdown(w io.Writer) error {
+func (d *document) writeMarkdown(w io.Writer) error {
 	var b strings.Builder
-	b.WriteString("# " + plain(d.title) + "\n\n")
-	for i, part := range d.parts {
-		d.parts[i] = plain(part)
+	b.WriteString("# " + escapeMarkdown(d.title) + "\n\n")
+	for i, part := range d.metadata {
+		d.metadata[i] = escapeMarkdown(part)
 	}
-	b.WriteString(strings.Join(d.parts, " · ") + "\n")
-	if d.lead != "" {
-		b.WriteString("\n" + plain(d.lead) + "\n")
+	b.WriteString(strings.Join(d.metadata, " · ") + "\n")
+	if d.description != "" {
+		b.WriteString("\n" + escapeMarkdown(d.description) + "\n")
 	}
 	for i := range d.sections {
-		d.sections[i].markdown(&b, "## ")
+		d.sections[i].writeMarkdown(&b, "## ")
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("writing Markdown: %w", err)
@@ -38,81 +38,82 @@ func (d *document) markdown(w io.Writer) error {
 	return nil
 }
 
-func (s *section) markdown(b *strings.Builder, heading string) {
+func (s *section) writeMarkdown(b *strings.Builder, heading string) {
 	var body strings.Builder
 	for i := range s.blocks {
-		s.blocks[i].markdown(&body, heading)
+		s.blocks[i].writeMarkdown(&body, heading)
 	}
 	if strings.TrimSpace(body.String()) == "" {
-		return // pictures only
+		return // the section has only figures, which Markdown omits
 	}
-	b.WriteString("\n" + heading + plain(s.title) + "\n" + body.String())
+	b.WriteString("\n" + heading + escapeMarkdown(s.title) + "\n" + body.String())
 }
 
-func (k *block) markdown(b *strings.Builder, heading string) {
+func (k *block) writeMarkdown(b *strings.Builder, heading string) {
 	switch {
-	case k.text != nil:
-		lead := plain(k.text.lead)
-		if trimmed := strings.TrimSpace(lead); trimmed != "" {
-			lead = "**" + trimmed + "** "
+	case k.paragraph != nil:
+		label := escapeMarkdown(k.paragraph.label)
+		if trimmed := strings.TrimSpace(label); trimmed != "" {
+			label = "**" + trimmed + "** "
 		}
-		b.WriteString("\n" + lead + plain(k.text.words) + "\n")
-	case len(k.statements) > 0:
-		statementsMarkdown(b, k.statements)
+		b.WriteString("\n" + label + escapeMarkdown(k.paragraph.text) + "\n")
+	case len(k.summary) > 0:
+		writeSummaryMarkdown(b, k.summary)
 	case len(k.racks) > 0:
-		racksMarkdown(b, k.racks)
-	case len(k.moments) > 0:
-		momentsMarkdown(b, k.moments)
+		writeRacksMarkdown(b, k.racks)
+	case len(k.timeline) > 0:
+		writeTimelineMarkdown(b, k.timeline)
 	case k.table != nil:
-		k.table.markdown(b)
+		k.table.writeMarkdown(b)
 	case len(k.verdicts) > 0:
 		b.WriteString("\n| verdict | of | what it rests on |\n|---|---|---|\n")
 		for _, v := range k.verdicts {
-			fmt.Fprintf(b, "| **%s** | %s | %s |\n", plain(v.word), code(v.subject), plain(v.evidence))
+			fmt.Fprintf(b, "| **%s** | %s | %s |\n", escapeMarkdown(v.label), markdownCodeSpan(v.subject), escapeMarkdown(v.evidence))
 		}
 	case len(k.losses) > 0:
 		for _, l := range k.losses {
-			b.WriteString("\n- " + code(l.name) + ": ")
+			b.WriteString("\n- " + markdownCodeSpan(l.name) + ": ")
 			var parts []string
-			for _, f := range l.figures {
+			for _, f := range l.values {
 				if f.value != "" {
 					parts = append(parts, f.name+" "+f.value)
 				}
 			}
-			b.WriteString(plain(strings.Join(parts, "; ")) + ". " + plain(l.why) + "\n")
+			b.WriteString(escapeMarkdown(strings.Join(parts, "; ")) + ". " + escapeMarkdown(l.explanation) + "\n")
 		}
-	case k.source != "":
-		fence := strings.Repeat("`", max(3, longestTicks(k.source)+1))
-		b.WriteString("\n" + fence + "yaml\n" + strings.TrimRight(Printable(k.source), "\n") + "\n" + fence + "\n")
-	case len(k.folded) > 0:
-		for i := range k.folded {
-			k.folded[i].markdown(b, "#"+heading)
+	case k.sourceText != "":
+		fence := strings.Repeat("`", max(3, longestBacktickRun(k.sourceText)+1))
+		b.WriteString("\n" + fence + "yaml\n" + strings.TrimRight(SanitizeLines(k.sourceText), "\n") + "\n" + fence + "\n")
+	case len(k.collapsed) > 0:
+		for i := range k.collapsed {
+			k.collapsed[i].writeMarkdown(b, "#"+heading)
 		}
 	}
 }
 
-func (t *table) markdown(b *strings.Builder) {
+func (t *table) writeMarkdown(b *strings.Builder) {
 	if len(t.rows) == 0 {
 		return
 	}
-	b.WriteString("\n| " + plain(t.title) + " |")
-	for _, h := range t.heads {
-		b.WriteString(" " + plain(h.text) + " |")
+	b.WriteString("\n| " + escapeMarkdown(t.title) + " |")
+	for _, h := range t.headers {
+		b.WriteString(" " + escapeMarkdown(h.text) + " |")
 	}
-	b.WriteString("\n|---|" + strings.Repeat("---:|", len(t.heads)) + "\n")
+	b.WriteString("\n|---|" + strings.Repeat("---:|", len(t.headers)) + "\n")
 	for _, r := range t.rows {
-		b.WriteString("| " + strings.Repeat("&nbsp;", r.indent) + plain(r.name) + " |")
-		for _, f := range r.figures {
-			b.WriteString(" " + plain(f) + " |")
+		b.WriteString("| " + strings.Repeat("&nbsp;", r.indent) + escapeMarkdown(r.name) + " |")
+		for _, f := range r.cells {
+			b.WriteString(" " + escapeMarkdown(f) + " |")
 		}
 		b.WriteString("\n")
 	}
 }
 
-// plain makes text that Markdown shows as it is: it begins no heading and no list, and on GitHub it calls nobody
-// and links no issue, from which a space without width keeps it.
-func plain(text string) string {
-	if text = clean(text); strings.Contains(text, "&") {
+// escapeMarkdown escapes text so that Markdown displays it literally and does not start a heading
+// or a list. It inserts zero-width spaces so that GitHub does not turn @name into a mention or #123
+// into an issue link.
+func escapeMarkdown(text string) string {
+	if text = sanitizeLine(text); strings.Contains(text, "&") {
 		text = regexp.MustCompile(`&(#?\w+;)`).ReplaceAllString(text, "&amp;$1")
 	}
 	text = strings.NewReplacer(
@@ -132,14 +133,14 @@ func plain(text string) string {
 	return text
 }
 
-// code writes text as code, also in a table.
-func code(text string) string {
-	fence := strings.Repeat("`", longestTicks(text)+1)
-	return fence + strings.ReplaceAll(clean(text), "|", `\|`) + fence
+// markdownCodeSpan formats text as inline code that is also safe in a table cell.
+func markdownCodeSpan(text string) string {
+	fence := strings.Repeat("`", longestBacktickRun(text)+1)
+	return fence + strings.ReplaceAll(sanitizeLine(text), "|", `\|`) + fence
 }
 
-// longestTicks is the length of the longest run of backticks.
-func longestTicks(text string) int {
+// longestBacktickRun returns the length of the longest run of backticks in text.
+func longestBacktickRun(text string) int {
 	longest, n := 0, 0
 	for _, r := range text {
 		if r != '`' {
@@ -152,12 +153,12 @@ func longestTicks(text string) int {
 	return longest
 }
 
-// Printable makes a text of several lines harmless on a terminal: what is not printable becomes a
-// question mark, a tab two spaces.
-func Printable(text string) string {
-	all := strings.Split(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\t", "  "), "\n")
-	for i := range all {
-		all[i] = clean(all[i])
+// SanitizeLines makes multi-line text safe to print on a terminal. It replaces unprintable
+// characters with question marks and each tab with two spaces.
+func SanitizeLines(text string) string {
+	lines := strings.Split(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\t", "  "), "\n")
+	for i := range lines {
+		lines[i] = sanitizeLine(lines[i])
 	}
-	return strings.Join(all, "\n")
+	return strings.Join(lines, "\n")
 }

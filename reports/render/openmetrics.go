@@ -14,98 +14,99 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// OpenMetrics writes a result's time lines and final figures as OpenMetrics text
-// (version 1.0.0), as `promtool tsdb create-blocks-from openmetrics` reads it.
-// Simulated time 0 is epoch, and times are in seconds since 1970.
+// WriteOpenMetrics writes a result's time series and final values in the WriteOpenMetrics 1.0.0
+// text format, which `promtool tsdb create-blocks-from openmetrics` reads. Simulated time 0 maps to
+// epoch, and timestamps are in Unix seconds.
 //
-// Values are means over replications: of gauges at every point of the grid; of
-// counters added up along it, ending at the mean count of the ledger. Beside a
-// gauge stand the extremes over replications, with _min and _max, where there are
-// several. What has one value a run stands at the end of the grid; such a counter
-// begins with a 0. Names are Kafka's, as Prometheus's JMX exporter writes them,
-// where Kafka has the same thing, else kafkasim_… (exposedAs lists them). The only
-// errors are those of w.
-func OpenMetrics(w io.Writer, set *result.Set, epoch time.Time) error {
-	e := exposition{set: set, epoch: epoch, families: map[string]*family{}}
-	e.info()
+// Values are means over replications. A gauge has a sample at every point of the time grid. A
+// counter accumulates along the grid and ends at the mean count in the record ledger. If there are
+// several replications, each gauge also has _min and _max families with the extremes. A metric with
+// one value per run is placed at the end of the grid; if it is a counter, it also has a 0 at the
+// start. Where Kafka has an equivalent metric, the name is the one that the Prometheus JMX exporter
+// uses; other names start with kafkasim_ (see exposedAs). It fails only if writing to w fails.
+func WriteOpenMetrics(w io.Writer, set *result.Set, epoch time.Time) error {
+	e := exposition{set: set, epoch: epoch, families: map[string]*metricFamily{}}
+	e.addRunInfo()
 	for i := range set.Series {
-		e.series(&set.Series[i])
+		e.addTimeSeries(&set.Series[i])
 	}
-	e.lagByTopic()
+	e.addLagByTopic()
 	for i := range set.Metrics {
-		e.metric(&set.Metrics[i])
+		e.addRunMetric(&set.Metrics[i])
 	}
-	if _, err := io.WriteString(w, e.text()); err != nil {
+	if _, err := io.WriteString(w, e.encode()); err != nil {
 		return fmt.Errorf("writing OpenMetrics: %w", err)
 	}
 	return nil
 }
 
-// An exposition is the text under construction.
+// An exposition collects the metric families of one WriteOpenMetrics document.
 type exposition struct {
 	set      *result.Set
 	epoch    time.Time
-	families map[string]*family // by name
+	families map[string]*metricFamily // keyed by family name
 }
 
-// A family is the samples of one name.
-type family struct {
-	name, kind, unit, help string
-	lines                  []sampleLine
+// A metricFamily holds the metadata and all series of one WriteOpenMetrics metric name.
+type metricFamily struct {
+	name, metricType, unit, help string
+	series                       []sampleSeries
 }
 
-// A sampleLine is one series of a family: its points in the order of time.
-type sampleLine struct {
-	suffix string // of the name
-	labels string // without braces
-	points []point
+// A sampleSeries is one labelled series of a metric family, with its points in time order.
+type sampleSeries struct {
+	nameSuffix string // appended to the family name, such as _total
+	labels     string // formatted label pairs, without braces
+	points     []samplePoint
 }
 
-type point struct {
+type samplePoint struct {
 	at    time.Duration
 	value float64
 }
 
-// end is when the run ends: the last point of the grid.
-func (e *exposition) end() time.Duration {
+// endTime returns the end of the run, which is the last point of the time grid.
+func (e *exposition) endTime() time.Duration {
 	g := e.set.Grid
 	return g.Start + time.Duration(max(g.Count-1, 0))*g.Step
 }
 
-// info says what was run, at its beginning.
-func (e *exposition) info() {
+// addRunInfo adds an info metric with the run's metadata at the start of the time grid.
+func (e *exposition) addRunInfo() {
 	s := e.set
 	labels := strings.Join([]string{
-		label("scenario", s.Scenario), label("origin", string(s.Origin)), label("plane", s.Plane), label("seed", strconv.FormatUint(s.Seed, 10)),
-		label("replications", strconv.Itoa(s.Replications)), label("spec_sha256", s.SpecSHA256), label("version", s.Version),
+		formatLabel("scenario", s.Scenario), formatLabel("origin", string(s.Origin)), formatLabel("plane", s.Plane), formatLabel("seed", strconv.FormatUint(s.Seed, 10)),
+		formatLabel("replications", strconv.Itoa(s.Replications)), formatLabel("spec_sha256", s.SpecSHA256), formatLabel("version", s.Version),
 	}, ",")
-	e.add(exposed{family: "kafkasim_run", kind: "info", help: "What was run; all values are means over its runs."},
-		sampleLine{"_info", labels, []point{{s.Grid.Start, 1}}})
+	e.addToFamily(exposedMetric{family: "kafkasim_run", metricType: "info", help: "What was run; all values are means over its runs."},
+		sampleSeries{"_info", labels, []samplePoint{{s.Grid.Start, 1}}})
 }
 
-// add appends a line to its family.
-func (e *exposition) add(x exposed, line sampleLine) {
-	if len(line.points) == 0 {
+// addToFamily appends a series to its metric family, which it creates if necessary. It ignores an
+// empty series.
+func (e *exposition) addToFamily(x exposedMetric, series sampleSeries) {
+	if len(series.points) == 0 {
 		return
 	}
 	f := e.families[x.family]
 	if f == nil {
-		f = &family{name: x.family, kind: x.kind, unit: x.unit, help: x.help}
+		f = &metricFamily{name: x.family, metricType: x.metricType, unit: x.unit, help: x.help}
 		e.families[x.family] = f
 	}
-	f.lines = append(f.lines, line)
+	f.series = append(f.series, series)
 }
 
-// series adds a time line. One of a count is its rate, in events a second.
-func (e *exposition) series(s *result.SeriesSummary) {
+// addTimeSeries adds one time series of the result. The time series of a count holds rates in
+// events per second, and is converted to a counter.
+func (e *exposition) addTimeSeries(s *result.SeriesSummary) {
 	base, labels := result.SplitName(s.Name)
 	x := exposedAs(base, labels, true)
-	labels = e.labels(x, labels)
-	if x.kind == "counter" {
-		e.add(x, sampleLine{"_total", labels, e.addedUp(s)})
+	labels = e.formatLabels(x, labels)
+	if x.metricType == "counter" {
+		e.addToFamily(x, sampleSeries{"_total", labels, e.cumulativePoints(s)})
 		return
 	}
-	e.add(x, sampleLine{"", labels, e.points(s.Mean)})
+	e.addToFamily(x, sampleSeries{"", labels, e.gridPoints(s.Mean)})
 	if e.set.Replications < 2 {
 		return
 	}
@@ -113,37 +114,38 @@ func (e *exposition) series(s *result.SeriesSummary) {
 		suffix, words string
 		values        []float64
 	}{{"_min", "the least of all runs", s.Min}, {"_max", "the greatest of all runs", s.Max}} {
-		beside := x
-		beside.family = extremeName(x, extreme.suffix)
-		beside.help = strings.TrimSuffix(x.help, ".") + ": " + extreme.words + "."
-		e.add(beside, sampleLine{"", labels, e.points(extreme.values)})
+		extremeFamily := x
+		extremeFamily.family = nameWithSuffix(x, extreme.suffix)
+		extremeFamily.help = strings.TrimSuffix(x.help, ".") + ": " + extreme.words + "."
+		e.addToFamily(extremeFamily, sampleSeries{"", labels, e.gridPoints(extreme.values)})
 	}
 }
 
-// extremeName puts a suffix behind a family's name, before its unit, which comes last.
-func extremeName(x exposed, suffix string) string {
+// nameWithSuffix adds a suffix such as _max to a family name. The suffix goes before the unit,
+// which must come last.
+func nameWithSuffix(x exposedMetric, suffix string) string {
 	if x.unit == "" {
 		return x.family + suffix
 	}
 	return strings.TrimSuffix(x.family, "_"+x.unit) + suffix + "_" + x.unit
 }
 
-// points are the values of the grid that are there.
-func (e *exposition) points(values []float64) []point {
-	var out []point
+// gridPoints pairs values with their times on the grid, skipping NaN values.
+func (e *exposition) gridPoints(values []float64) []samplePoint {
+	var out []samplePoint
 	for i, v := range values {
 		if !math.IsNaN(v) {
-			out = append(out, point{e.set.Grid.Start + time.Duration(i)*e.set.Grid.Step, v})
+			out = append(out, samplePoint{e.set.Grid.Start + time.Duration(i)*e.set.Grid.Step, v})
 		}
 	}
 	return out
 }
 
-// addedUp is a count over time from its mean rate. Where some replications are over
-// the rate is that of the others, which would add up to more than the mean count: no
-// point is above it, and the last one is at it.
-func (e *exposition) addedUp(s *result.SeriesSummary) []point {
-	out := e.points(s.Mean)
+// cumulativePoints integrates a mean rate into counter values. After some replications have ended,
+// the mean rate covers only the remaining ones, so the sum would exceed the mean count. Points are
+// therefore capped at the mean count, and the last point equals it.
+func (e *exposition) cumulativePoints(s *result.SeriesSummary) []samplePoint {
+	out := e.gridPoints(s.Mean)
 	total := math.Inf(1)
 	if m, found := e.set.Metric(s.Name); found && m.Kind == result.Count {
 		total = m.Mean
@@ -154,8 +156,8 @@ func (e *exposition) addedUp(s *result.SeriesSummary) []point {
 		out[i].value = min(sum, total)
 	}
 	if len(out) > 0 && !math.IsInf(total, 1) {
-		if last := &out[len(out)-1]; last.at < e.end() {
-			out = append(out, point{e.end(), total})
+		if last := &out[len(out)-1]; last.at < e.endTime() {
+			out = append(out, samplePoint{e.endTime(), total})
 		} else {
 			last.value = total
 		}
@@ -163,76 +165,77 @@ func (e *exposition) addedUp(s *result.SeriesSummary) []point {
 	return out
 }
 
-// metric adds what is known of the whole run.
-func (e *exposition) metric(m *result.Metric) {
+// addRunMetric adds a metric that summarizes the whole run.
+func (e *exposition) addRunMetric(m *result.Metric) {
 	base, labels := result.SplitName(m.Name)
 	x := exposedAs(base, labels, false)
 	if m.Bound {
 		x.family += "_at_least"
 		x.help = strings.TrimSuffix(x.help, ".") + ": a lower bound, as nothing was lost."
 	}
-	labels = e.labels(x, labels)
+	labels = e.formatLabels(x, labels)
 	switch {
 	case math.IsNaN(m.Mean):
 	case m.Kind == result.Distribution:
 		for _, q := range m.Quantiles {
-			at := label("quantile", strconv.FormatFloat(q.P, 'f', -1, 64))
-			e.add(x, sampleLine{"", labels + "," + at, []point{{e.end(), q.Value}}})
+			quantileLabel := formatLabel("quantile", strconv.FormatFloat(q.P, 'f', -1, 64))
+			e.addToFamily(x, sampleSeries{"", labels + "," + quantileLabel, []samplePoint{{e.endTime(), q.Value}}})
 		}
 	case m.Kind == result.Count:
-		if e.has(x.family, labels) {
-			return // its time line ends there
+		if e.hasSeries(x.family, labels) {
+			return // the counter's time series already ends at this value
 		}
-		points := []point{{e.end(), m.Mean}}
-		if start := e.set.Grid.Start; start < e.end() {
-			points = append([]point{{start, 0}}, points...)
+		points := []samplePoint{{e.endTime(), m.Mean}}
+		if start := e.set.Grid.Start; start < e.endTime() {
+			points = append([]samplePoint{{start, 0}}, points...)
 		}
-		e.add(x, sampleLine{"_total", labels, points})
+		e.addToFamily(x, sampleSeries{"_total", labels, points})
 	default:
-		e.add(x, sampleLine{"", labels, []point{{e.end(), m.Mean}}})
+		e.addToFamily(x, sampleSeries{"", labels, []samplePoint{{e.endTime(), m.Mean}}})
 	}
 }
 
-func (e *exposition) has(name, labels string) bool {
+func (e *exposition) hasSeries(name, labels string) bool {
 	f := e.families[name]
-	return f != nil && slices.ContainsFunc(f.lines, func(l sampleLine) bool { return l.labels == labels })
+	return f != nil && slices.ContainsFunc(f.series, func(l sampleSeries) bool { return l.labels == labels })
 }
 
-// labels are those of a name, {group=g,topic=t}, after the scenario's. The family has its
-// own name for the first.
-func (e *exposition) labels(x exposed, labels string) string {
-	out := label("scenario", e.set.Scenario)
-	for i, each := range strings.Split(strings.TrimSuffix(strings.TrimPrefix(labels, "{"), "}"), ",") {
-		key, value, found := strings.Cut(each, "=")
+// formatLabels converts labels such as {group=g,topic=t} to WriteOpenMetrics syntax, with the
+// scenario label in front. If the family has its own name for the first label, that name is used.
+func (e *exposition) formatLabels(x exposedMetric, labels string) string {
+	out := formatLabel("scenario", e.set.Scenario)
+	for i, pair := range strings.Split(strings.TrimSuffix(strings.TrimPrefix(labels, "{"), "}"), ",") {
+		key, value, found := strings.Cut(pair, "=")
 		if !found {
 			return out
 		}
-		if i == 0 && x.label != "" {
-			key = x.label
+		if i == 0 && x.labelName != "" {
+			key = x.labelName
 		}
-		out += "," + label(key, value)
+		out += "," + formatLabel(key, value)
 	}
 	return out
 }
 
-// label writes a label; values are escaped as the format wants them.
-func label(name, value string) string {
+// formatLabel formats a name="value" pair, with the value escaped as WriteOpenMetrics requires.
+func formatLabel(name, value string) string {
 	return name + `="` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(value, "�")) + `"`
 }
 
-// text writes all families by name, each with what is known of it first.
-func (e *exposition) text() string {
+// encode returns the WriteOpenMetrics text: all families sorted by name, each preceded by its
+// metadata.
+func (e *exposition) encode() string {
 	var b strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(e.families)) {
 		f := e.families[name]
-		fmt.Fprintf(&b, "# TYPE %s %s\n", f.name, f.kind)
+		fmt.Fprintf(&b, "# TYPE %s %s\n", f.name, f.metricType)
 		if f.unit != "" {
 			fmt.Fprintf(&b, "# UNIT %s %s\n", f.name, f.unit)
 		}
 		fmt.Fprintf(&b, "# HELP %s %s\n", f.name, strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(f.help))
-		for _, l := range f.lines {
+		for _, l := range f.series {
 			for _, p := range l.points {
-				fmt.Fprintf(&b, "%s%s{%s} %s %s\n", f.name, l.suffix, l.labels, decimal(p.value), e.timestamp(p.at))
+				fmt.Fprintf(&b, "%s%s{%s} %s %s\n", f.name, l.nameSuffix, l.labels, formatSampleValue(p.value), e.formatTimestamp(p.at))
 			}
 		}
 	}
@@ -240,24 +243,25 @@ func (e *exposition) text() string {
 	return b.String()
 }
 
-// decimal writes at most 15 significant digits: the last ones of a sum are noise.
-func decimal(v float64) string { return strconv.FormatFloat(v, 'g', 15, 64) }
+// formatSampleValue formats v with at most 15 significant digits, because further digits of a sum
+// are rounding error.
+func formatSampleValue(v float64) string { return strconv.FormatFloat(v, 'g', 15, 64) }
 
-// timestamp is a time of the run in seconds since 1970, to the millisecond that
-// Prometheus keeps.
-func (e *exposition) timestamp(at time.Duration) string {
+// formatTimestamp formats a time of the run as Unix seconds, at the millisecond resolution of
+// Prometheus.
+func (e *exposition) formatTimestamp(at time.Duration) string {
 	ms := e.epoch.Add(at).UnixMilli()
 	return fmt.Sprintf("%d.%03d", ms/1000, ms%1000)
 }
 
-// kindOf is the type of a family of the catalogue's metric.
-func kindOf(m scenario.Metric) string {
+// openMetricsType returns the WriteOpenMetrics type for a metric of the catalogue.
+func openMetricsType(m scenario.Metric) string {
 	switch m.Kind {
-	case scenario.Count:
+	case scenario.CountMetric:
 		return "counter"
-	case scenario.DistributionKind:
+	case scenario.DistributionMetric:
 		return "summary"
-	case scenario.Ratio, scenario.Gauge:
+	case scenario.RatioMetric, scenario.GaugeMetric:
 	}
 	return "gauge"
 }

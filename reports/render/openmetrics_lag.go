@@ -6,33 +6,34 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// lagByTopic adds up the committed lag of a group's partitions, as kafka_exporter does.
-func (e *exposition) lagByTopic() {
-	x := exposed{
-		family: "kafka_consumergroup_lag_sum", kind: "gauge", label: "consumergroup",
+// addLagByTopic adds each consumer group's committed lag summed over the partitions of a topic, as
+// kafka_exporter does.
+func (e *exposition) addLagByTopic() {
+	x := exposedMetric{
+		family: "kafka_consumergroup_lag_sum", metricType: "gauge", labelName: "consumergroup",
 		help: "High watermark minus committed offset of a group, over all partitions of a topic.",
 	}
 	var topic string
 	var sum []float64
-	end := func() {
+	flush := func() {
 		if topic != "" {
-			e.add(x, sampleLine{"", e.labels(x, topic), e.points(sum)})
+			e.addToFamily(x, sampleSeries{"", e.formatLabels(x, topic), e.gridPoints(sum)})
 		}
 	}
-	for i := range e.set.Series { // by name, so that a topic's partitions stand together
+	for i := range e.set.Series { // sorted by name, so the partitions of a topic are adjacent
 		s := &e.set.Series[i]
 		base, labels := result.SplitName(s.Name)
 		if base != "lag.committed" || !strings.Contains(labels, ",topic=") {
 			continue
 		}
-		of, _, _ := strings.Cut(strings.TrimSuffix(labels, "}"), ",partition=")
-		if of != topic {
-			end()
-			topic, sum = of, make([]float64, len(s.Mean))
+		topicLabels, _, _ := strings.Cut(strings.TrimSuffix(labels, "}"), ",partition=")
+		if topicLabels != topic {
+			flush()
+			topic, sum = topicLabels, make([]float64, len(s.Mean))
 		}
 		for at, v := range s.Mean {
 			sum[at] += v
 		}
 	}
-	end()
+	flush()
 }

@@ -9,40 +9,40 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An exposed metric is how a name of ours is exposed to Prometheus.
-type exposed struct {
-	family string // the name that is exposed, for counters without _total
-	kind   string // gauge, counter, summary, info
-	label  string // the name of its label there; "" for ours
-	unit   string
-	help   string
+// An exposedMetric describes how a kafkasim metric is exposed to Prometheus.
+type exposedMetric struct {
+	family     string // exposed family name; for a counter, without _total
+	metricType string // gauge, counter, summary or info
+	labelName  string // exposed name of the first label; empty keeps kafkasim's name
+	unit       string
+	help       string
 }
 
-// exposedAs is how a name is exposed: as Kafka's where it has the same thing, else
-// as kafkasim_… for a time line or a count, and as kafkasim_result_… for another
-// figure of the whole run, which has but one value.
-func exposedAs(base, labels string, line bool) exposed {
-	known, listed := scenario.MetricByName(base)
-	if line {
-		known, listed = scenario.TimeLine(base)
+// exposedAs returns the Prometheus name and metadata of a metric. It uses Kafka's name if Kafka has
+// an equivalent metric. Otherwise time series and counts get the prefix kafkasim_, and other
+// metrics with one value per run get the prefix kafkasim_result_.
+func exposedAs(base, labels string, isTimeSeries bool) exposedMetric {
+	entry, found := scenario.MetricByName(base)
+	if isTimeSeries {
+		entry, found = scenario.TimelineMetricByName(base)
 	}
-	x := exposed{family: "kafkasim_" + exposedName(base), kind: "gauge", help: "The time line " + base + "."}
-	if listed {
-		x.kind, x.unit, x.help = kindOf(known), exposedUnit(known.Unit), sentence(known.Meaning)
+	x := exposedMetric{family: "kafkasim_" + prometheusName(base), metricType: "gauge", help: "The time line " + base + "."}
+	if found {
+		x.metricType, x.unit, x.help = openMetricsType(entry), prometheusUnit(entry.Unit), toSentence(entry.Description)
 	}
-	if line && x.kind == "summary" { // its values over time
-		x.kind = "gauge"
+	if isTimeSeries && x.metricType == "summary" { // the time series of a distribution is a gauge
+		x.metricType = "gauge"
 	}
-	for _, k := range known.Kafka {
-		if k.Line == line && (k.Of == "*" || k.Of == labelKeyOf(labels)) {
-			return exposed{family: k.Name, kind: x.kind, label: k.Label, help: cmp.Or(k.Help, x.help)}
+	for _, k := range entry.KafkaNames {
+		if k.IsTimeline == isTimeSeries && (k.RequiredLabel == "*" || k.RequiredLabel == firstLabelName(labels)) {
+			return exposedMetric{family: k.Name, metricType: x.metricType, labelName: k.ExportedLabel, help: cmp.Or(k.Help, x.help)}
 		}
 	}
-	if !line && x.kind != "counter" {
-		x.family = "kafkasim_result_" + exposedName(base)
+	if !isTimeSeries && x.metricType != "counter" {
+		x.family = "kafkasim_result_" + prometheusName(base)
 	}
-	if x.kind == "counter" {
-		x.unit = "" // records are no unit of Prometheus's
+	if x.metricType == "counter" {
+		x.unit = "" // Prometheus has no unit for record counts
 	}
 	if x.unit != "" {
 		x.family = strings.TrimSuffix(strings.TrimSuffix(x.family, "_time"), "_"+x.unit) + "_" + x.unit
@@ -50,14 +50,14 @@ func exposedAs(base, labels string, line bool) exposed {
 	return x
 }
 
-// labelKeyOf is topic in {topic=events}.
-func labelKeyOf(labels string) string {
+// firstLabelName returns the name of the first label, such as "topic" for {topic=events}.
+func firstLabelName(labels string) string {
 	key, _, _ := strings.Cut(strings.TrimPrefix(labels, "{"), "=")
 	return key
 }
 
-// exposedName makes a name of ours one that Prometheus takes.
-func exposedName(base string) string {
+// prometheusName converts a kafkasim metric name to a valid Prometheus name.
+func prometheusName(base string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' {
 			return r
@@ -66,8 +66,8 @@ func exposedName(base string) string {
 	}, base)
 }
 
-// exposedUnit is Prometheus's name of a unit of ours, "" where it is none there.
-func exposedUnit(unit string) string {
+// prometheusUnit returns the Prometheus name of a kafkasim unit, or "" if there is none.
+func prometheusUnit(unit string) string {
 	switch unit {
 	case "s":
 		return "seconds"
@@ -81,11 +81,11 @@ func exposedUnit(unit string) string {
 	return ""
 }
 
-// sentence gives a meaning of the catalogue a capital letter and a full stop.
-func sentence(meaning string) string {
-	first, size := utf8.DecodeRuneInString(meaning)
+// toSentence capitalizes a metric description and ends it with a period.
+func toSentence(description string) string {
+	first, size := utf8.DecodeRuneInString(description)
 	if size == 0 {
 		return ""
 	}
-	return string(unicode.ToUpper(first)) + strings.TrimSuffix(meaning[size:], ".") + "."
+	return string(unicode.ToUpper(first)) + strings.TrimSuffix(description[size:], ".") + "."
 }

@@ -11,23 +11,23 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// A reading is what the strict reader below found: values by series, as in
-// name{label="value"}, at their times in seconds.
-type reading struct {
+// parsedOpenMetrics is the output of parseOpenMetrics: the type of each family, and the samples of
+// each series, keyed as name{label="value"}.
+type parsedOpenMetrics struct {
 	types  map[string]string
-	values map[string][][2]float64 // time, value
+	values map[string][][2]float64 // each sample is {time in seconds, value}
 }
 
-// readOpenMetrics is a reader of OpenMetrics text 1.0.0 that forgives nothing: it
-// was written from the specification's rules and not from the writer.
-func readOpenMetrics(t *testing.T, text string) reading {
+// parseOpenMetrics is a strict parser of WriteOpenMetrics 1.0.0 text that fails the test on any
+// violation. It was written from the specification, independently of the code under test.
+func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 	t.Helper()
-	r := reading{map[string]string{}, map[string][][2]float64{}}
+	r := parsedOpenMetrics{map[string]string{}, map[string][][2]float64{}}
 	body, ended := strings.CutSuffix(text, "# EOF\n")
 	if !ended || strings.Contains(body, "# EOF") {
 		t.Fatal("the text does not end with its only # EOF")
@@ -39,7 +39,7 @@ func readOpenMetrics(t *testing.T, text string) reading {
 			t.Helper()
 			t.Fatalf("line %d, %q: %s", i+1, line, fmt.Sprintf(format, args...))
 		}
-		if rest, is := strings.CutPrefix(line, "# "); is {
+		if rest, ok := strings.CutPrefix(line, "# "); ok {
 			parts := strings.SplitN(rest, " ", 3)
 			if len(parts) != 3 || !names.MatchString(parts[1]) {
 				fail("this is no metadata")
@@ -69,7 +69,7 @@ func readOpenMetrics(t *testing.T, text string) reading {
 			}
 			continue
 		}
-		series, value, at := sampleOf(line, fail)
+		series, value, at := parseSample(line, fail)
 		name, _, _ := strings.Cut(series, "{")
 		suffix := map[string]string{"counter": "_total", "info": "_info"}[r.types[family]]
 		if name != family+suffix {
@@ -91,11 +91,12 @@ func readOpenMetrics(t *testing.T, text string) reading {
 		}
 		r.values[series], last = append(before, [2]float64{at, value}), series
 	}
-	// Suffixes of samples by the type of their family (OpenMetrics 1.0.0): a gauge has none.
+	// The sample name suffixes that WriteOpenMetrics 1.0.0 reserves for each family type. A gauge
+	// has none.
 	suffixes := map[string][]string{"counter": {"_total", "_created"}, "info": {"_info"}, "summary": {"_count", "_sum", "_created"}}
 	for name, kind := range r.types {
 		for _, suffix := range []string{"_total", "_created", "_info", "_count", "_sum"} {
-			if base, is := strings.CutSuffix(name, suffix); is && slices.Contains(suffixes[r.types[base]], suffix) {
+			if base, ok := strings.CutSuffix(name, suffix); ok && slices.Contains(suffixes[r.types[base]], suffix) {
 				t.Errorf("the family %s (%s) collides with samples of %s", name, kind, base)
 			}
 		}
@@ -103,8 +104,8 @@ func readOpenMetrics(t *testing.T, text string) reading {
 	return r
 }
 
-// sampleOf reads name{label="value",…} value time.
-func sampleOf(line string, fail func(string, ...any)) (series string, value, at float64) {
+// parseSample parses a line of the form name{label="value",…} value timestamp.
+func parseSample(line string, fail func(string, ...any)) (series string, value, at float64) {
 	open := strings.IndexByte(line, '{')
 	if open < 0 {
 		fail("no labels")
@@ -144,13 +145,13 @@ func sampleOf(line string, fail func(string, ...any)) (series string, value, at 
 	return line[:i+1], value, at
 }
 
-// lines is a set with time lines: rates, gauges, labels that need escaping, and
-// replications of which one is over before the other.
-func lines(t *testing.T) *result.Set {
+// resultWithTimeSeries returns a result whose time series include rates, gauges and labels that
+// need escaping. One of its two replications ends before the other.
+func resultWithTimeSeries(t *testing.T) *result.Set {
 	t.Helper()
 	nan := math.NaN()
-	run := func(factor float64, tail float64) *resulttest.Run {
-		return resulttest.NewRun().Count("acked", 10*factor).Count("delivered", 9*factor).Count("lost.acked", factor).
+	run := func(factor float64, tail float64) *resulttest.RunBuilder {
+		return resulttest.NewRunBuilder().Count("acked", 10*factor).Count("delivered", 9*factor).Count("lost.acked", factor).
 			Series("records.generated", 0, 4*factor, 6*factor, tail).
 			Series("records.acked", 0, 3*factor, 5*factor, 2*factor+tail).
 			Series("leaderless", 0, factor, 0, nan).
@@ -170,33 +171,34 @@ func lines(t *testing.T) *result.Set {
 			Ratio("produce.availability", 9, 10).
 			Value("lag.drain", nan)
 	}
-	h := resulttest.Header()
+	h := resulttest.SampleHeader()
 	h.Scenario = "lines"
 	h.Grid = result.Grid{Step: time.Second, Count: 4}
-	return resulttest.Set(t, h, run(1, 0), run(3, nan))
+	return resulttest.NewSet(t, h, run(1, 0), run(3, nan))
 }
 
-func exposed(t *testing.T, set *result.Set, epoch time.Time) string {
+func renderOpenMetrics(t *testing.T, set *result.Set, epoch time.Time) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := render.OpenMetrics(&b, set, epoch); err != nil {
+	if err := render.WriteOpenMetrics(&b, set, epoch); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
 }
 
-func TestOpenMetrics(t *testing.T) {
+func TestOpenMetricsExportsExpectedSeries(t *testing.T) {
 	t.Parallel()
 	epoch := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	zero := float64(epoch.Unix())
-	text := exposed(t, lines(t), epoch)
-	golden(t, "lines.openmetrics", text)
-	got := readOpenMetrics(t, text)
+	epochSeconds := float64(epoch.Unix())
+	text := renderOpenMetrics(t, resultWithTimeSeries(t), epoch)
+	checkGolden(t, "lines.openmetrics", text)
+	got := parseOpenMetrics(t, text)
 	for series, want := range map[string][][2]float64{
-		// Rates of 4 and 12 a second, of 6 and 18: the count of both together ends at
-		// the ledger's mean of 10 and 30, generated = delivered + lost.
+		// The two replications have rates of 4 and 12 per second, then 6 and 18. The counter ends
+		// at the mean of their ledger totals, 10 and 30 (generated = delivered + lost).
 		`kafkasim_records_generated_total{scenario="lines"}`: {{0, 0}, {1, 8}, {2, 20}, {3, 20}},
-		// The tail of the first replication alone, 2 a second, is not that of both.
+		// Only the first replication has a rate in the last step (2 per second), so the counter
+		// ends at the mean total instead.
 		`kafka_server_brokertopicmetrics_messagesin_total{scenario="lines"}`:                      {{0, 0}, {1, 6}, {2, 16}, {3, 20}},
 		`kafkasim_records_lost_acked_total{scenario="lines"}`:                                     {{0, 0}, {3, 2}},
 		`kafka_controller_kafkacontroller_offlinepartitionscount{scenario="lines"}`:               {{0, 0}, {1, 2}, {2, 0}},
@@ -224,7 +226,7 @@ func TestOpenMetrics(t *testing.T) {
 			continue
 		}
 		for i := range want {
-			if at := values[i][0] - zero; math.Abs(at-want[i][0]) > 1e-6 || math.Abs(values[i][1]-want[i][1]) > 1e-9 {
+			if at := values[i][0] - epochSeconds; math.Abs(at-want[i][0]) > 1e-6 || math.Abs(values[i][1]-want[i][1]) > 1e-9 {
 				t.Errorf("%s: %v at %v s, want %v", series, values[i][1], at, want[i])
 			}
 		}
@@ -234,21 +236,22 @@ func TestOpenMetrics(t *testing.T) {
 	}
 }
 
-// TestOpenMetricsOfOneAndOfNone: with one replication there are no extremes, and the
-// nines of a run that lost nothing are said to be a bound.
-func TestOpenMetricsOfOneAndOfNone(t *testing.T) {
+// TestOpenMetricsEdgeCases checks that a single replication has no _min and _max families, that the
+// nines of a loss-free result are marked as a lower bound, and that unusual names and epochs give
+// valid output.
+func TestOpenMetricsEdgeCases(t *testing.T) {
 	t.Parallel()
-	got := readOpenMetrics(t, exposed(t, calm(t), time.Unix(0, 0)))
+	got := parseOpenMetrics(t, renderOpenMetrics(t, healthyResult(t), time.Unix(0, 0)))
 	if len(got.values[`kafkasim_result_durability_acked_nines_at_least{scenario="healthy-baseline"}`]) != 1 {
 		t.Error("the bound on the nines is missing")
 	}
-	one := lines(t)
-	one.Replications = 1
-	for name := range readOpenMetrics(t, exposed(t, one, time.Unix(0, 0))).types {
+	singleRun := resultWithTimeSeries(t)
+	singleRun.Replications = 1
+	for name := range parseOpenMetrics(t, renderOpenMetrics(t, singleRun, time.Unix(0, 0))).types {
 		if strings.HasSuffix(name, "_max") || strings.HasSuffix(name, "_min") {
 			t.Errorf("one replication has %s", name)
 		}
 	}
-	readOpenMetrics(t, exposed(t, &result.Set{Header: result.Header{Scenario: "\x00\xff\"\n\\"}}, time.Unix(1, 0)))
-	readOpenMetrics(t, exposed(t, crash(t), time.Date(2199, 12, 31, 23, 59, 59, 999e6, time.UTC)))
+	parseOpenMetrics(t, renderOpenMetrics(t, &result.Set{Header: result.Header{Scenario: "\x00\xff\"\n\\"}}, time.Unix(1, 0)))
+	parseOpenMetrics(t, renderOpenMetrics(t, leaderCrashResult(t), time.Date(2199, 12, 31, 23, 59, 59, 999e6, time.UTC)))
 }

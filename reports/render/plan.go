@@ -5,65 +5,65 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// A PlanPage is a capacity plan to bring to a meeting.
+// A PlanPage is the content of a capacity plan's HTML report.
 type PlanPage struct {
-	Answer   string   // in a sentence
-	Parts    []string // where prices come from, and who says so
-	Sections []PlanSection
-	Proven   *result.Set  // the day of the best plan; nil: it was not run
-	Limits   []plot.Limit // of its brokers
-	Scenario string       // of the planned cluster
+	Headline     string   // the recommendation in one sentence
+	Metadata     []string // source of the prices and the kafkasim version
+	Sections     []PlanSection
+	Simulation   *result.Set          // simulated day of the best plan; nil if it was not simulated
+	BrokerLimits []plot.ResourceLimit // resource limits of the best plan's brokers
+	Scenario     string               // the planned cluster as scenario YAML
 }
 
-// A PlanSection is a table, of which each row has a name and a cell for each head, or
-// sentences, or both.
+// A PlanSection is a section of a capacity plan with a table, sentences, or both. Each table row
+// holds a name followed by one cell per header.
 type PlanSection struct {
-	Title string
-	Heads []string
-	Rows  [][]string // a name that begins with a space belongs to the row above
-	Lines []string
+	Title   string
+	Headers []string
+	Rows    [][]string // a row whose name starts with a space is indented under the row above
+	Lines   []string
 }
 
-// longTable is how many rows a reader has to ask for.
-const longTable = 15
+// maxExpandedPlanRows is the number of rows above which a table in a capacity plan is collapsed.
+const maxExpandedPlanRows = 15
 
-// PlanHTML writes the page.
-func PlanHTML(w io.Writer, p *PlanPage) error { return p.document().html(w) }
+// WritePlanHTML writes a capacity plan as an HTML page.
+func WritePlanHTML(w io.Writer, p *PlanPage) error { return p.document().writeHTML(w) }
 
 func (p *PlanPage) document() *document {
-	d := &document{title: "Capacity plan", parts: p.Parts, lead: p.Answer}
+	d := &document{title: "Capacity plan", metadata: p.Metadata, description: p.Headline}
 	for i := range p.Sections {
-		d.add(section{"part-" + strconv.Itoa(i+1), p.Sections[i].Title, p.Sections[i].blocks()})
+		d.addSection(section{"part-" + strconv.Itoa(i+1), p.Sections[i].Title, p.Sections[i].blocks()})
 	}
-	if p.Proven != nil {
-		d.add(section{"time", "The day, and what a broker sustains", []block{{figures: plot.Limits(p.Proven, p.Limits)}}})
+	if p.Simulation != nil {
+		d.addSection(section{"time", "The day, and what a broker sustains", []block{{figures: plot.ResourceLimitFigures(p.Simulation, p.BrokerLimits)}}})
 	}
-	d.add(section{"scenario", "The planned cluster as a scenario", []block{{source: p.Scenario}}})
+	d.addSection(section{"scenario", "The planned cluster as a scenario", []block{{sourceText: p.Scenario}}})
 	return d
 }
 
 func (s *PlanSection) blocks() []block {
-	shown := &table{}
-	for _, text := range s.Heads {
-		shown.heads = append(shown.heads, head{text, 0})
+	t := &table{}
+	for _, text := range s.Headers {
+		t.headers = append(t.headers, columnHeader{text, 0})
 	}
 	for _, cells := range s.Rows {
-		r := row{name: strings.TrimLeft(cells[0], " "), figures: cells[1:]}
+		r := tableRow{name: strings.TrimLeft(cells[0], " "), cells: cells[1:]}
 		if r.name != cells[0] {
 			r.indent = 1
 		}
-		shown.rows = append(shown.rows, r)
+		t.rows = append(t.rows, r)
 	}
-	blocks := []block{{table: shown}}
-	if len(s.Rows) > longTable {
-		blocks = []block{{folded: []section{{title: strconv.Itoa(len(s.Rows)) + " rows", blocks: blocks}}}}
+	blocks := []block{{table: t}}
+	if len(s.Rows) > maxExpandedPlanRows {
+		blocks = []block{{collapsed: []section{{title: strconv.Itoa(len(s.Rows)) + " rows", blocks: blocks}}}}
 	}
 	for _, line := range s.Lines {
-		blocks = append(blocks, paragraph(line))
+		blocks = append(blocks, paragraphBlock(line))
 	}
 	return blocks
 }

@@ -5,61 +5,61 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// sections make what a report of a result has below its title, in their order: what happened and the
-// verdicts first, then how it came about, what was lost, everything over time, how it is spread,
-// in numbers, and what was run. One without blocks is left out.
-func sections() []func(*page) section {
-	return []func(*page) section{
-		func(p *page) section {
-			return section{"words", "What happened", []block{{statements: happened(p.set)}}}
+// sectionBuilders returns the functions that build the sections of a result's report, in order:
+// summary, verdicts, root cause, losses, time series, distributions, metric tables and the
+// scenario. A section without content is omitted.
+func sectionBuilders() []func(*printer) section {
+	return []func(*printer) section{
+		func(p *printer) section {
+			return section{"words", "What happened", []block{{summary: buildSummary(p.set)}}}
 		},
-		func(p *page) section {
+		func(p *printer) section {
 			return section{"verdicts", "Verdicts", append(p.verdictBlocks(), p.warningBlocks()...)}
 		},
 		yearSection,
 		alertSection,
 		causeSection,
-		func(p *page) section {
-			losses := p.losses()
-			return section{"losses", "What was lost, and why", append(p.lossSummary(losses), block{losses: losses})}
+		func(p *printer) section {
+			losses := p.lossEntries()
+			return section{"losses", "What was lost, and why", append(p.lossSummaryBlocks(losses), block{losses: losses})}
 		},
-		func(p *page) section { return section{"time", "Over time", p.timeBlocks()} },
-		func(p *page) section { return decisionSection(p.set) },
-		func(p *page) section { return operatorSection(p.set) },
-		func(p *page) section { return section{"distributions", "Distributions", p.distributionBlocks()} },
-		func(p *page) section {
+		func(p *printer) section { return section{"time", "Over time", p.timeSeriesBlocks()} },
+		func(p *printer) section { return autoscalerSection(p.set) },
+		func(p *printer) section { return operatorSection(p.set) },
+		func(p *printer) section { return section{"distributions", "Distributions", p.distributionBlocks()} },
+		func(p *printer) section {
 			return section{"guarantees", "What the settings guarantee", p.guaranteeBlocks()}
 		},
-		func(p *page) section { return section{"numbers", "In numbers", p.numberBlocks()} },
-		func(p *page) section {
+		func(p *printer) section { return section{"numbers", "In numbers", p.metricTableBlocks()} },
+		func(p *printer) section {
 			return section{"scenario", "The scenario", scenarioBlocks(&p.set.About, p.set.SpecSHA256)}
 		},
 	}
 }
 
-// report makes the document of a result.
-func report(set *result.Set) *document {
-	p := page{set: set}
-	d := &document{title: set.Scenario, parts: whatWasRun(set), lead: set.About.Description}
-	for _, section := range sections() {
-		d.add(section(&p))
+// resultReport builds the report document for a result.
+func resultReport(set *result.Set) *document {
+	p := printer{set: set}
+	d := &document{title: set.Scenario, metadata: runMetadata(set), description: set.About.Description}
+	for _, build := range sectionBuilders() {
+		d.addSection(build(&p))
 	}
 	return d
 }
 
-// verdictBlocks are how the objectives stand.
-func (p *page) verdictBlocks() []block {
+// verdictBlocks returns a count of the objectives by verdict, followed by each verdict.
+func (p *printer) verdictBlocks() []block {
 	objectives := p.set.Objectives
 	if len(objectives) == 0 {
-		return []block{paragraph("The scenario has no objectives, so there is nothing to judge.")}
+		return []block{paragraphBlock("The scenario has no objectives, so there is nothing to judge.")}
 	}
 	counts := map[result.Verdict]int{}
-	var all []verdict
-	// What has not passed stands first.
+	var all []verdictEntry
+	// Objectives that did not pass are listed first.
 	for _, v := range []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass} {
 		for i := range objectives {
 			o := &objectives[i]
@@ -67,7 +67,7 @@ func (p *page) verdictBlocks() []block {
 				continue
 			}
 			counts[v]++
-			all = append(all, verdict{word: v.String(), style: verdictStyle(v), subject: o.Expression, evidence: evidence(o)})
+			all = append(all, verdictEntry{label: v.String(), style: verdictStyle(v), subject: o.Expression, evidence: describeEvidence(o)})
 		}
 	}
 	var parts []string
@@ -76,85 +76,87 @@ func (p *page) verdictBlocks() []block {
 			parts = append(parts, fmt.Sprintf("%d %s", n, v))
 		}
 	}
-	words := fmt.Sprintf("Of %s: %s.", result.Counted(len(objectives), "objective"), strings.Join(parts, ", "))
+	text := fmt.Sprintf("Of %s: %s.", result.Plural(len(objectives), "objective"), strings.Join(parts, ", "))
 	switch n := len(p.warningBlocks()); {
 	case n == 1:
-		words += " Read the warning below."
+		text += " Read the warning below."
 	case n > 1:
-		words += " Read the " + result.Counted(n, "warning") + " below."
+		text += " Read the " + result.Plural(n, "warning") + " below."
 	}
-	return []block{paragraph(words), {verdicts: all}}
+	return []block{paragraphBlock(text), {verdicts: all}}
 }
 
-// warningBlocks are what a reader must know before he trusts a number.
-func (p *page) warningBlocks() []block {
+// warningBlocks returns the result's warnings as paragraphs, starting with a note if the result is
+// partial.
+func (p *printer) warningBlocks() []block {
 	var out []block
 	if p.set.Partial {
-		out = append(out, marked("Partial: ", unsure, cutShort(p.set)))
+		out = append(out, labelledBlock("Partial: ", styleWarning, describePartialResult(p.set)))
 	}
-	for _, w := range p.set.FurtherWarnings() {
-		out = append(out, marked("Warning: ", unsure, w))
+	for _, w := range p.set.OtherWarnings() {
+		out = append(out, labelledBlock("Warning: ", styleWarning, w))
 	}
 	return out
 }
 
-func (p *page) timeBlocks() []block {
-	figures := plot.ResultTimes(p.set)
+func (p *printer) timeSeriesBlocks() []block {
+	figures := plot.ResultTimeCharts(p.set)
 	if len(figures) == 0 {
 		return nil
 	}
-	words := "Means over " + result.Counted(p.set.Replications, "run") + "."
+	text := "Means over " + result.Plural(p.set.Replications, "run") + "."
 	if p.set.Replications == 1 {
-		words = "One run."
+		text = "One run."
 	}
-	return []block{paragraph(words + " Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures}}
+	return []block{paragraphBlock(text + " Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures}}
 }
 
-func (p *page) distributionBlocks() []block {
+func (p *printer) distributionBlocks() []block {
 	figures := plot.ResultDistributions(p.set)
 	if len(figures) == 0 {
 		return nil
 	}
 	return []block{
-		paragraph("Above, the share of what was observed; below, the share that is at most as much. The lines are percentiles, what the objectives allow, and the proven bound."),
+		paragraphBlock("Above, the share of what was observed; below, the share that is at most as much. The lines are percentiles, what the objectives allow, and the proven bound."),
 		{figures: figures},
 	}
 }
 
-func (p *page) numberBlocks() []block {
+func (p *printer) metricTableBlocks() []block {
 	ledger, ledgerZeros := p.ledgerTable()
-	values, valueZeros := p.valuesTable()
-	blocks := []block{{table: ledger}, zerosBlock(ledgerZeros)}
+	values, valueZeros := p.otherMetricsTable()
+	blocks := []block{{table: ledger}, zeroMetricsBlock(ledgerZeros)}
 	for _, t := range p.distributionTables() {
 		blocks = append(blocks, block{table: t})
 	}
-	blocks = append(blocks, block{table: p.durabilityTable()}, block{table: values}, zerosBlock(valueZeros))
-	for _, words := range p.set.Incidents {
-		blocks = append(blocks, marked("Simulated for this day: ", faint, words))
+	blocks = append(blocks, block{table: p.durabilityTable()}, block{table: values}, zeroMetricsBlock(valueZeros))
+	for _, text := range p.set.Incidents {
+		blocks = append(blocks, labelledBlock("Simulated for this day: ", styleFaint, text))
 	}
 	for i := range p.set.Approximations {
-		blocks = append(blocks, marked("Approximation: ", faint, p.set.Approximations[i].String()))
+		blocks = append(blocks, labelledBlock("Approximation: ", styleFaint, p.set.Approximations[i].String()))
 	}
 	return blocks
 }
 
-// scenarioBlocks are what was run, so that it can be run again.
+// scenarioBlocks returns the overrides, hash and text of a scenario, so that the run can be
+// reproduced.
 func scenarioBlocks(about *result.About, hash string) []block {
 	var blocks []block
 	if len(about.Overrides) > 0 {
 		list := slices.Clone(about.Overrides)
-		blocks = append(blocks, marked("With other values: ", unsure, strings.Join(list, ", ")))
+		blocks = append(blocks, labelledBlock("With other values: ", styleWarning, strings.Join(list, ", ")))
 	}
 	if about.Compression != "" {
-		blocks = append(blocks, marked("", faint, about.Compression))
+		blocks = append(blocks, labelledBlock("", styleFaint, about.Compression))
 	}
 	if hash != "" {
-		blocks = append(blocks, marked("Spec: ", faint, "SHA-256 "+hash))
+		blocks = append(blocks, labelledBlock("Spec: ", styleFaint, "SHA-256 "+hash))
 	}
-	return append(blocks, block{source: about.Text})
+	return append(blocks, block{sourceText: about.Text})
 }
 
-// ReportFigures are the pictures of a result's report.
+// ReportFigures returns the charts in a result's report.
 func ReportFigures(set *result.Set) []*plot.Figure {
-	return append(plot.ResultTimes(set), plot.ResultDistributions(set)...)
+	return append(plot.ResultTimeCharts(set), plot.ResultDistributions(set)...)
 }

@@ -10,16 +10,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// told is crash with what a report tells of its scenario, and with time lines.
-func told(t *testing.T) *result.Set {
+// detailedCrashResult returns leaderCrashResult with a scenario description, a root cause and time
+// series added.
+func detailedCrashResult(t *testing.T) *result.Set {
 	t.Helper()
-	set := crash(t)
+	set := leaderCrashResult(t)
 	set.About = result.About{
 		Description: "A leader dies at peak & comes back.",
 		Text:        "# A leader dies.\nscenario: leader-crash-acks-1\nduration: 40 s # <not long>\n",
@@ -29,12 +30,12 @@ func told(t *testing.T) *result.Set {
 	set.Cause = &result.Cause{
 		Metric: "records.lost.acked", Run: 2, Title: "Record 7 of producer playback was acknowledged, and then gone from the log.",
 		Why:      "the leader acknowledged records, and died before a follower had fetched them",
-		Machines: []result.Machine{{Name: "broker 1", Rack: "a", What: "killed at 15 s"}, {Name: "broker 2", Rack: "b"}, {Name: "controller 101", Rack: "a"}},
-		Steps:    []result.Moment{{At: 15 * time.Second, Words: "broker 1 is killed"}, {At: 24 * time.Second, Words: "broker 2 is elected"}},
-		Rules:    []result.Rule{{Words: "With acks=1 the leader answers as soon as the batch is in its own log.", Source: "Partition.scala"}},
-		Cures: []result.Cure{{
-			Setting: "acks=all: then a record is on every replica in sync", Price: "each acknowledgement waits for the slowest of them",
-			Set: []string{"producers.playback.config.acks=all"},
+		Machines: []result.Machine{{Name: "broker 1", Rack: "a", Outcome: "killed at 15 s"}, {Name: "broker 2", Rack: "b"}, {Name: "controller 101", Rack: "a"}},
+		Steps:    []result.TimelineEvent{{At: 15 * time.Second, Words: "broker 1 is killed"}, {At: 24 * time.Second, Words: "broker 2 is elected"}},
+		Rules:    []result.KafkaRule{{Description: "With acks=1 the leader answers as soon as the batch is in its own log.", Source: "Partition.scala"}},
+		Cures: []result.Fix{{
+			Setting: "acks=all: then a record is on every replica in sync", Cost: "each acknowledgement waits for the slowest of them",
+			Overrides: []string{"producers.playback.config.acks=all"},
 		}},
 	}
 	set.Grid = result.Grid{Step: 10 * time.Second, Count: 5}
@@ -46,46 +47,46 @@ func told(t *testing.T) *result.Set {
 	return set
 }
 
-func page(t *testing.T, set *result.Set) string {
+func renderHTML(t *testing.T, set *result.Set) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := render.HTML(&b, set); err != nil {
+	if err := render.WriteHTML(&b, set); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
 }
 
-func TestMarkdownGolden(t *testing.T) {
+func TestMarkdownMatchesGoldenFile(t *testing.T) {
 	t.Parallel()
 	var b bytes.Buffer
-	if err := render.Markdown(&b, told(t)); err != nil {
+	if err := render.WriteMarkdown(&b, detailedCrashResult(t)); err != nil {
 		t.Fatal(err)
 	}
-	golden(t, "crash.md", b.String())
+	checkGolden(t, "crash.md", b.String())
 }
 
-// TestPageGolden shows a page without its figures' drawings and without its style:
-// what is said, in which order.
-func TestPageGolden(t *testing.T) {
+// TestHTMLMatchesGoldenFile checks the content and order of the HTML report, ignoring its style
+// sheet and the contents of its SVG figures.
+func TestHTMLMatchesGoldenFile(t *testing.T) {
 	t.Parallel()
-	text := page(t, told(t))
+	text := renderHTML(t, detailedCrashResult(t))
 	text = regexp.MustCompile(`(?s)<style>.*</style>`).ReplaceAllString(text, "<style/>")
 	text = regexp.MustCompile(`(?s)<svg viewBox="[^"]*"([^>]*)>.*?</svg>`).ReplaceAllString(text, "<svg$1/>")
-	golden(t, "crash.html", text)
+	checkGolden(t, "crash.html", text)
 }
 
-// TestPageStandsAlone: it opens offline, without a script, and has what design and
-// law of colour ask for.
-func TestPageStandsAlone(t *testing.T) {
+// TestHTMLReportIsSelfContained checks that the page needs no network and no script, and that it
+// has dark mode, print and phone styles, tooltips and chart annotations.
+func TestHTMLReportIsSelfContained(t *testing.T) {
 	t.Parallel()
-	text := page(t, told(t))
-	for _, bad := range []string{"<script", "<link", "src=", "@import", "url(", "NaN", "%!"} {
-		if strings.Contains(text, bad) {
-			t.Errorf("the page has %q", bad)
+	text := renderHTML(t, detailedCrashResult(t))
+	for _, forbidden := range []string{"<script", "<link", "src=", "@import", "url(", "NaN", "%!"} {
+		if strings.Contains(text, forbidden) {
+			t.Errorf("the page has %q", forbidden)
 		}
 	}
 	for _, m := range regexp.MustCompile(`https?://[^"\s<]+`).FindAllString(text, -1) {
-		if m != "http://www.w3.org/2000/svg" && m != "http://www.w3.org/1999/xlink" { // names, which nobody fetches
+		if m != "http://www.w3.org/2000/svg" && m != "http://www.w3.org/1999/xlink" { // XML namespaces are never fetched
 			t.Errorf("the page names %s", m)
 		}
 	}
@@ -100,22 +101,23 @@ func TestPageStandsAlone(t *testing.T) {
 	}
 }
 
-// TestReportIsDrawnAgainFromItsFile: everything that a page shows is in the JSON.
-func TestReportIsDrawnAgainFromItsFile(t *testing.T) {
+// TestHTMLReportSurvivesJSONRoundTrip checks that the JSON of a result or a verification contains
+// everything that its HTML report shows.
+func TestHTMLReportSurvivesJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	set := told(t)
+	set := detailedCrashResult(t)
 	var file bytes.Buffer
 	if err := set.WriteJSON(&file); err != nil {
 		t.Fatal(err)
 	}
-	again, err := result.Read(&file)
+	decoded, err := result.Read(&file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if page(t, again) != page(t, set) {
+	if renderHTML(t, decoded) != renderHTML(t, set) {
 		t.Error("the page of the file is another")
 	}
-	v := verified(t)
+	v := sampleVerification(t)
 	var verification bytes.Buffer
 	if err := v.WriteJSON(&verification); err != nil {
 		t.Fatal(err)
@@ -125,7 +127,7 @@ func TestReportIsDrawnAgainFromItsFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	var first, second bytes.Buffer
-	if err := errors.Join(render.VerificationHTML(&first, v), render.VerificationHTML(&second, read)); err != nil {
+	if err := errors.Join(render.WriteVerificationHTML(&first, v), render.WriteVerificationHTML(&second, read)); err != nil {
 		t.Fatal(err)
 	}
 	if first.String() != second.String() {
@@ -133,13 +135,13 @@ func TestReportIsDrawnAgainFromItsFile(t *testing.T) {
 	}
 }
 
-// TestVerificationPage: every scenario has its verdict and its figures, predicted and
-// measured over each other.
-func TestVerificationPage(t *testing.T) {
+// TestVerificationReportShowsVerdictsAndFigures checks that each scenario has a verdict and figures
+// that overlay predicted and measured values.
+func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
 	t.Parallel()
-	v := verified(t)
+	v := sampleVerification(t)
 	var b, md bytes.Buffer
-	if err := errors.Join(render.VerificationHTML(&b, v), render.VerificationMarkdown(&md, v)); err != nil {
+	if err := errors.Join(render.WriteVerificationHTML(&b, v), render.WriteVerificationMarkdown(&md, v)); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -150,26 +152,27 @@ func TestVerificationPage(t *testing.T) {
 			t.Errorf("the page has no %q", want)
 		}
 	}
-	golden(t, "verification.md", md.String())
+	checkGolden(t, "verification.md", md.String())
 }
 
-// TestNothingInAReportIsCode: what a file says is shown and not obeyed.
-func TestNothingInAReportIsCode(t *testing.T) {
+// TestReportEscapesScenarioText checks that text from a scenario file is displayed literally and
+// never interpreted as HTML or Markdown.
+func TestReportEscapesScenarioText(t *testing.T) {
 	t.Parallel()
-	set := told(t)
+	set := detailedCrashResult(t)
 	evil := `<img src=x onerror=alert(1)>"'|` + "`" + `</pre>**`
 	set.Scenario, set.About.Description, set.About.Text, set.About.Overrides = evil, evil, evil+"\n```\n</pre><script>", []string{evil}
 	set.Warnings, set.Plane, set.Version = []string{evil}, evil, evil
 	set.Objectives[0].Expression, set.Objectives[0].Words = evil, evil
 	set.About.Faults[0].Words = evil
 	set.Series = append(set.Series, result.SeriesSummary{Name: "lag.time{group=" + evil + "}", Mean: make([]float64, 5), Min: make([]float64, 5), Max: make([]float64, 5)})
-	text := page(t, set)
+	text := renderHTML(t, set)
 	if strings.Contains(text, "<img") || strings.Contains(text, "<script") || strings.Count(text, "</pre>") != 1 {
 		t.Error("a file's text is part of the page's code")
 	}
-	set.Objectives = nil // in Markdown its expression is code, which shows what stands there
+	set.Objectives = nil // Markdown puts an objective's expression in a code span, unescaped
 	var md bytes.Buffer
-	if err := render.Markdown(&md, set); err != nil {
+	if err := render.WriteMarkdown(&md, set); err != nil {
 		t.Fatal(err)
 	}
 	before, after, found := strings.Cut(md.String(), "\n````yaml\n")
@@ -178,51 +181,52 @@ func TestNothingInAReportIsCode(t *testing.T) {
 	}
 }
 
-func TestReportsTellWriteErrors(t *testing.T) {
+func TestReportsReturnWriteErrors(t *testing.T) {
 	t.Parallel()
-	set, v := calm(t), verified(t)
+	set, v := healthyResult(t), sampleVerification(t)
 	for name, write := range map[string]func(io.Writer) error{
-		"HTML":                     func(w io.Writer) error { return render.HTML(w, set) },
-		"Markdown":                 func(w io.Writer) error { return render.Markdown(w, set) },
-		"HTML of verification":     func(w io.Writer) error { return render.VerificationHTML(w, v) },
-		"Markdown of verification": func(w io.Writer) error { return render.VerificationMarkdown(w, v) },
+		"HTML":                     func(w io.Writer) error { return render.WriteHTML(w, set) },
+		"Markdown":                 func(w io.Writer) error { return render.WriteMarkdown(w, set) },
+		"HTML of verification":     func(w io.Writer) error { return render.WriteVerificationHTML(w, v) },
+		"Markdown of verification": func(w io.Writer) error { return render.WriteVerificationMarkdown(w, v) },
 	} {
-		if err := write(fullDisk{}); !errors.Is(err, errFull) {
+		if err := write(failingWriter{}); !errors.Is(err, errDiskFull) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
 
-// TestReportOfNothing: a result without metrics, as an interrupted run may leave it,
-// and one of an earlier version have a page.
-func TestReportOfNothing(t *testing.T) {
+// TestEmptyAndPartialResultsRenderAsHTML covers a result without metrics, as an interrupted run may
+// produce, and a result that lacks the fields added by later versions.
+func TestEmptyAndPartialResultsRenderAsHTML(t *testing.T) {
 	t.Parallel()
-	for _, set := range []*result.Set{{Header: resulttest.Header(), Partial: true}, calm(t)} {
-		if text := page(t, set); !strings.Contains(text, "Partial:") || !strings.Contains(text, "no objectives") {
+	for _, set := range []*result.Set{{Header: resulttest.SampleHeader(), Partial: true}, healthyResult(t)} {
+		if text := renderHTML(t, set); !strings.Contains(text, "Partial:") || !strings.Contains(text, "no objectives") {
 			t.Errorf("the page of %s says:\n%s", set.Scenario, text)
 		}
 	}
 }
 
-// TestDescriptionsAreReadAsWritten: two lines become one, and what joins the characters of emoji and
-// of Persian words stays.
-func TestDescriptionsAreReadAsWritten(t *testing.T) {
-	set := told(t)
+// TestDescriptionKeepsUnicodeAndJoinsLines checks that a two-line description becomes one line, and
+// that the zero-width joiners in emoji and Persian words are preserved.
+func TestDescriptionKeepsUnicodeAndJoinsLines(t *testing.T) {
+	set := detailedCrashResult(t)
 	set.About.Description = "Ein Knoten fällt aus.\nNiemand merkt es. \U0001f468\u200d\U0001f527 نمی\u200cشود\n"
 	const want = "Ein Knoten fällt aus. Niemand merkt es. \U0001f468\u200d\U0001f527 نمی\u200cشود"
 	var markdown bytes.Buffer
-	if err := render.Markdown(&markdown, set); err != nil {
+	if err := render.WriteMarkdown(&markdown, set); err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range map[string]string{"the page": page(t, set), "Markdown": markdown.String()} {
+	for name, text := range map[string]string{"the page": renderHTML(t, set), "Markdown": markdown.String()} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%s does not have %q", name, want)
 		}
 	}
 }
 
-// TestTextStaysText in Markdown, whatever a description begins with or names.
-func TestTextStaysText(t *testing.T) {
+// TestMarkdownEscapesDescription checks that a description never becomes a heading, list, entity,
+// mention or issue link.
+func TestMarkdownEscapesDescription(t *testing.T) {
 	for description, want := range map[string]string{
 		"# A heading":            `\# A heading`,
 		"- a list":               `\- a list`,
@@ -233,10 +237,10 @@ func TestTextStaysText(t *testing.T) {
 		"as @team said in #12":   `as @&#8203;team said in #&#8203;12`,
 		"write to ops@acme.test": `write to ops@acme.test`,
 	} {
-		set := told(t)
+		set := detailedCrashResult(t)
 		set.About.Description = description
 		var markdown bytes.Buffer
-		if err := render.Markdown(&markdown, set); err != nil {
+		if err := render.WriteMarkdown(&markdown, set); err != nil {
 			t.Fatal(err)
 		}
 		if !strings.Contains(markdown.String(), "\n\n"+want+"\n\n") {

@@ -6,136 +6,136 @@ import (
 	"strings"
 )
 
-// A table has names at the left and figures, flushed right, beside them.
+// A table has a column of row names on the left, followed by right-aligned value columns.
 type table struct {
-	title string
-	heads []head
-	rows  []row
-	tall  bool // on a terminal, headings of several words take two lines
+	title          string
+	headers        []columnHeader
+	rows           []tableRow
+	twoLineHeaders bool // on a terminal, split multi-word headers over two lines
 }
 
-// A head is a column's heading. Columns of the highest rank are left out first
-// when the width does not suffice; rank 0 stays.
-type head struct {
-	text string
-	rank int
+// A columnHeader is the heading of a table column. If the table is too wide, the columns with the
+// highest dropPriority are omitted first. A column with dropPriority 0 is always shown.
+type columnHeader struct {
+	text         string
+	dropPriority int
 }
 
-// halves are the heading's last word and what stands before it.
-func (h head) halves() (upper, lower string) {
+// splitLastWord splits the heading before its last word, for display on two lines.
+func (h columnHeader) splitLastWord() (upper, lower string) {
 	space := strings.LastIndexByte(h.text, ' ')
 	return h.text[:max(space, 0)], h.text[space+1:]
 }
 
-// A row is a name and a figure a head.
-type row struct {
-	name    string
-	indent  int
-	figures []string
-	style   style
+// A tableRow has a name and one cell per column header.
+type tableRow struct {
+	name   string
+	indent int
+	cells  []string
+	style  style
 }
 
 const columnGap = 2
 
-// add appends the table to the page, with an empty line before it.
-func (p *page) add(t *table) {
+// writeTable writes a blank line and the table. It writes nothing if the table has no rows.
+func (p *printer) writeTable(t *table) {
 	if len(t.rows) == 0 {
 		return
 	}
-	shown, left := p.fit(t)
-	widths := t.widths(shown)
-	figures := 0
+	shown, omitted := p.fitColumns(t)
+	widths := t.columnWidths(shown)
+	cellsWidth := 0
 	for _, w := range widths {
-		figures += columnGap + w
+		cellsWidth += columnGap + w
 	}
-	names := min(t.nameWidth(), p.width-figures)
-	p.line("")
+	nameWidth := min(t.nameWidth(), p.width-cellsWidth)
+	p.writeLine("")
 	var b strings.Builder
-	title := shorten(t.title, names)
-	if t.tall {
-		b.WriteString(pad(names))
-		for i, at := range shown {
-			upper, _ := t.heads[at].halves()
-			b.WriteString(pad(columnGap+widths[i]-columns(upper)) + p.paint(faint, upper))
+	title := elideMiddle(t.title, nameWidth)
+	if t.twoLineHeaders {
+		b.WriteString(spaces(nameWidth))
+		for i, column := range shown {
+			upper, _ := t.headers[column].splitLastWord()
+			b.WriteString(spaces(columnGap+widths[i]-displayWidth(upper)) + p.colourize(styleFaint, upper))
 		}
-		p.line(b.String())
+		p.writeLine(b.String())
 		b.Reset()
 	}
-	b.WriteString(p.paint(bold, title) + pad(names-columns(title)))
-	for i, at := range shown {
-		h := t.heads[at].text
-		if t.tall {
-			_, h = t.heads[at].halves()
+	b.WriteString(p.colourize(styleBold, title) + spaces(nameWidth-displayWidth(title)))
+	for i, column := range shown {
+		h := t.headers[column].text
+		if t.twoLineHeaders {
+			_, h = t.headers[column].splitLastWord()
 		}
-		b.WriteString(pad(columnGap+widths[i]-columns(h)) + p.paint(faint, h))
+		b.WriteString(spaces(columnGap+widths[i]-displayWidth(h)) + p.colourize(styleFaint, h))
 	}
-	p.line(b.String())
+	p.writeLine(b.String())
 	for _, r := range t.rows {
 		b.Reset()
-		name := pad(r.indent) + shorten(r.name, names-r.indent)
-		b.WriteString(p.paint(r.style, name) + pad(names-columns(name)))
-		for i, at := range shown {
-			figure := r.figures[at]
-			b.WriteString(pad(columnGap+widths[i]-columns(figure)) + p.paint(r.style, figure))
+		name := spaces(r.indent) + elideMiddle(r.name, nameWidth-r.indent)
+		b.WriteString(p.colourize(r.style, name) + spaces(nameWidth-displayWidth(name)))
+		for i, column := range shown {
+			cell := r.cells[column]
+			b.WriteString(spaces(columnGap+widths[i]-displayWidth(cell)) + p.colourize(r.style, cell))
 		}
-		p.line(b.String())
+		p.writeLine(b.String())
 	}
-	if len(left) > 0 {
-		p.paragraph("", normal, fmt.Sprintf("(left out in %d columns: %s)", p.width, strings.Join(left, ", ")))
+	if len(omitted) > 0 {
+		p.writeParagraph("", styleNormal, fmt.Sprintf("(left out in %d columns: %s)", p.width, strings.Join(omitted, ", ")))
 	}
 }
 
-// fit chooses the columns that fit beside the names, and says which it has left
-// out. Columns of one heading leave together. A name may take this part of the width
-// before it is shortened rather than a column left out.
-func (p *page) fit(t *table) (shown []int, left []string) {
-	for i := range t.heads {
-		if slices.ContainsFunc(t.rows, func(r row) bool { return r.figures[i] != "" }) || t.heads[i].rank == 0 {
+// fitColumns returns the indexes of the columns that fit next to the row names, and the headings of
+// the omitted ones. Columns with identical headers are omitted together. Names may take 45 % of the
+// width; longer names are shortened instead of displacing a column.
+func (p *printer) fitColumns(t *table) (shown []int, omitted []string) {
+	for i := range t.headers {
+		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return r.cells[i] != "" }) || t.headers[i].dropPriority == 0 {
 			shown = append(shown, i)
 		}
 	}
 	for {
 		need := min(t.nameWidth(), p.width*9/20)
-		for _, w := range t.widths(shown) {
+		for _, w := range t.columnWidths(shown) {
 			need += columnGap + w
 		}
 		if need <= p.width {
-			return shown, left
+			return shown, omitted
 		}
-		worst := 0
+		dropIndex := 0
 		for i := range shown {
-			if t.heads[shown[i]].rank >= t.heads[shown[worst]].rank {
-				worst = i
+			if t.headers[shown[i]].dropPriority >= t.headers[shown[dropIndex]].dropPriority {
+				dropIndex = i
 			}
 		}
-		if t.heads[shown[worst]].rank == 0 {
-			return shown, left
+		if t.headers[shown[dropIndex]].dropPriority == 0 {
+			return shown, omitted
 		}
-		leaving := t.heads[shown[worst]]
-		left = append([]string{leaving.text}, left...)
-		shown = slices.DeleteFunc(shown, func(at int) bool { return t.heads[at] == leaving })
+		dropped := t.headers[shown[dropIndex]]
+		omitted = append([]string{dropped.text}, omitted...)
+		shown = slices.DeleteFunc(shown, func(column int) bool { return t.headers[column] == dropped })
 	}
 }
 
-func (t *table) widths(shown []int) []int {
+func (t *table) columnWidths(shown []int) []int {
 	widths := make([]int, len(shown))
-	for i, at := range shown {
-		widths[i] = columns(t.heads[at].text)
-		if t.tall {
-			upper, lower := t.heads[at].halves()
-			widths[i] = max(columns(upper), columns(lower))
+	for i, column := range shown {
+		widths[i] = displayWidth(t.headers[column].text)
+		if t.twoLineHeaders {
+			upper, lower := t.headers[column].splitLastWord()
+			widths[i] = max(displayWidth(upper), displayWidth(lower))
 		}
 		for _, r := range t.rows {
-			widths[i] = max(widths[i], columns(r.figures[at]))
+			widths[i] = max(widths[i], displayWidth(r.cells[column]))
 		}
 	}
 	return widths
 }
 
 func (t *table) nameWidth() int {
-	w := columns(t.title)
+	w := displayWidth(t.title)
 	for _, r := range t.rows {
-		w = max(w, r.indent+columns(r.name))
+		w = max(w, r.indent+displayWidth(r.name))
 	}
 	return w
 }

@@ -8,102 +8,107 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 )
 
-// Tenants writes what each gets on a shared cluster, with quotas and alone, and what that costs. No line is longer than
-// the width. The only errors are w's.
-func Tenants(w io.Writer, t *tenants.Table, options TerminalOptions) error {
+// WriteTenants writes a text comparison of each tenant's performance on a shared cluster, on a
+// shared cluster with quotas and on a dedicated cluster, with the cost of each layout. No line
+// exceeds the width. It fails only if writing to w fails.
+func WriteTenants(w io.Writer, t *tenants.Table, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour}
-	p.paragraph("", faint, clean(t.Scenario+" · "+strings.Join(tenantsParts(t), " · ")))
-	p.doubts(t.Doubts)
-	p.line("")
-	p.paragraph("", bold, clean(t.Words()))
-	p.add(tenantsTable(t))
-	p.line("")
+	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour}
+	p.writeParagraph("", styleFaint, sanitizeLine(t.Scenario+" · "+strings.Join(tenantsMetadata(t), " · ")))
+	p.writeInputWarnings(t.ScenarioWarnings)
+	p.writeLine("")
+	p.writeParagraph("", styleBold, sanitizeLine(t.Summary()))
+	p.writeTable(tenantsTable(t))
+	p.writeLine("")
 	for _, note := range t.Notes {
-		p.paragraph("", normal, clean(note))
+		p.writeParagraph("", styleNormal, sanitizeLine(note))
 	}
-	p.warnings(withoutDoubts(t.Warnings, t.Doubts))
+	p.writeWarnings(withoutInputWarnings(t.Warnings, t.ScenarioWarnings))
 	if _, err := io.WriteString(w, p.out.String()); err != nil {
 		return fmt.Errorf("writing the table: %w", err)
 	}
 	return nil
 }
 
-// TenantsHTML writes it as one page.
-func TenantsHTML(w io.Writer, t *tenants.Table) error { return tenantsReport(t).html(w) }
+// WriteTenantsHTML writes the tenant comparison as an HTML page.
+func WriteTenantsHTML(w io.Writer, t *tenants.Table) error { return tenantsReport(t).writeHTML(w) }
 
-// TenantsMarkdown writes it as Markdown.
-func TenantsMarkdown(w io.Writer, t *tenants.Table) error { return tenantsReport(t).markdown(w) }
-
-func tenantsParts(t *tenants.Table) []string {
-	return []string{"simulated", t.Plane, result.Counted(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
+// WriteTenantsMarkdown writes the tenant comparison as Markdown.
+func WriteTenantsMarkdown(w io.Writer, t *tenants.Table) error {
+	return tenantsReport(t).writeMarkdown(w)
 }
 
-// tenantsTable has a column for each way, and leaves out rows in which all have nothing.
+func tenantsMetadata(t *tenants.Table) []string {
+	return []string{"simulated", t.Model, result.Plural(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
+}
+
+// tenantsTable returns a table with one column per cluster layout. It omits rows without a positive
+// value.
 func tenantsTable(t *tenants.Table) *table {
-	shown := &table{title: "a run"}
-	for i := range t.Ways {
-		shown.heads = append(shown.heads, head{t.Ways[i].Name, 0})
+	out := &table{title: "a run"}
+	for i := range t.Layouts {
+		out.headers = append(out.headers, columnHeader{t.Layouts[i].Name, 0})
 	}
-	add := func(name, unit string, of func(*tenants.Way) float64) {
-		r, values := row{name: name, indent: 1}, make([]float64, len(t.Ways))
-		for i := range t.Ways {
-			values[i] = of(&t.Ways[i])
-			r.figures = append(r.figures, result.Quantity(values[i], unit))
+	add := func(name, unit string, valueOf func(*tenants.LayoutResult) float64) {
+		r, values := tableRow{name: name, indent: 1}, make([]float64, len(t.Layouts))
+		for i := range t.Layouts {
+			values[i] = valueOf(&t.Layouts[i])
+			r.cells = append(r.cells, result.FormatQuantity(values[i], unit))
 		}
 		if slices.ContainsFunc(values, func(v float64) bool { return v > 0 }) {
-			shown.rows = append(shown.rows, r)
+			out.rows = append(out.rows, r)
 		}
 	}
 	heading := func(name string) {
-		shown.rows = append(shown.rows, row{name: name, figures: make([]string, len(t.Ways))})
+		out.rows = append(out.rows, tableRow{name: name, cells: make([]string, len(t.Layouts))})
 	}
-	for k := range t.Ways[0].Tenants {
-		heading(t.Ways[0].Tenants[k].Name)
-		add("writes, median", "s", func(w *tenants.Way) float64 { return float64(w.Tenants[k].Median) })
-		add("writes, 99th percentile", "s", func(w *tenants.Way) float64 { return float64(w.Tenants[k].P99) })
-		add("consumer lag, at most", "s", func(w *tenants.Way) float64 { return float64(w.Tenants[k].Lag) })
-		add("throttled for", "s", func(w *tenants.Way) float64 { return float64(w.Tenants[k].Throttled) })
-		add("records lost", "records", func(w *tenants.Way) float64 { return float64(w.Tenants[k].Lost) })
+	for k := range t.Layouts[0].Tenants {
+		heading(t.Layouts[0].Tenants[k].Name)
+		add("writes, median", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP50) })
+		add("writes, 99th percentile", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP99) })
+		add("consumer lag, at most", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].MaxLag) })
+		add("throttled for", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ThrottledTime) })
+		add("records lost", "records", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].LostRecords) })
 	}
 	heading("cost")
-	brokers := row{name: "brokers", indent: 1}
-	for i := range t.Ways {
-		each := []string{strconv.Itoa(t.Ways[i].Brokers)}
-		if way := &t.Ways[i]; way.Name == tenants.Islands && len(way.Tenants) <= fewIslands {
-			each = each[:0]
-			for _, x := range way.Tenants {
-				each = append(each, strconv.Itoa(x.Brokers))
+	brokers := tableRow{name: "brokers", indent: 1}
+	for i := range t.Layouts {
+		brokerCounts := []string{strconv.Itoa(t.Layouts[i].Brokers)}
+		if layout := &t.Layouts[i]; layout.Name == tenants.LayoutIslands && len(layout.Tenants) <= maxListedClusterSizes {
+			brokerCounts = brokerCounts[:0]
+			for _, x := range layout.Tenants {
+				brokerCounts = append(brokerCounts, strconv.Itoa(x.Brokers))
 			}
 		}
-		brokers.figures = append(brokers.figures, strings.Join(each, " + "))
+		brokers.cells = append(brokers.cells, strings.Join(brokerCounts, " + "))
 	}
-	shown.rows = append(shown.rows, brokers)
-	add("USD a month for them", "", func(w *tenants.Way) float64 { return math.Round(w.Price) })
-	add("controllers beside them", "", func(w *tenants.Way) float64 { return float64(w.Controllers) })
-	return shown
+	out.rows = append(out.rows, brokers)
+	add("USD a month for them", "", func(w *tenants.LayoutResult) float64 { return math.Round(w.MonthlyPrice) })
+	add("controllers beside them", "", func(w *tenants.LayoutResult) float64 { return float64(w.Controllers) })
+	return out
 }
 
-// fewIslands is of how many a column has room for the sizes.
-const fewIslands = 4
+// maxListedClusterSizes is the largest number of dedicated clusters whose individual broker counts
+// fit in a table cell.
+const maxListedClusterSizes = 4
 
 func tenantsReport(t *tenants.Table) *document {
-	d := &document{title: t.Scenario + ", by tenant", parts: tenantsParts(t), lead: t.Words()}
-	blocks := append(doubtBlocks(t.Doubts), block{table: tenantsTable(t)})
+	d := &document{title: t.Scenario + ", by tenant", metadata: tenantsMetadata(t), description: t.Summary()}
+	blocks := append(inputWarningBlocks(t.ScenarioWarnings), block{table: tenantsTable(t)})
 	for _, note := range t.Notes {
-		blocks = append(blocks, paragraph(note))
+		blocks = append(blocks, paragraphBlock(note))
 	}
-	for _, w := range withoutDoubts(t.Warnings, t.Doubts) {
-		blocks = append(blocks, marked("Warning: ", unsure, w))
+	for _, w := range withoutInputWarnings(t.Warnings, t.ScenarioWarnings) {
+		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
 	}
-	d.add(section{"tenants", "Tenant by tenant", blocks})
-	d.add(section{"scenario", "The scenario", []block{{source: t.Text}}})
+	d.addSection(section{"tenants", "Tenant by tenant", blocks})
+	d.addSection(section{"scenario", "The scenario", []block{{sourceText: t.ScenarioText}}})
 	return d
 }

@@ -6,58 +6,59 @@ import (
 	"unicode/utf8"
 )
 
-// A style is how a piece of text looks on a terminal that has colours.
+// A style is the colour or emphasis of a piece of text.
 type style uint8
 
 const (
-	normal style = iota
-	bold
-	faint
-	good
-	bad
-	unsure
+	styleNormal style = iota
+	styleBold
+	styleFaint
+	styleSuccess
+	styleError
+	styleWarning
 )
 
-// code is the style's ANSI sequence (ECMA-48, SGR).
-func (s style) code() string {
+// ansiCode returns the ANSI escape sequence that selects the style (ECMA-48, SGR).
+func (s style) ansiCode() string {
 	switch s {
-	case bold:
+	case styleBold:
 		return "\x1b[1m"
-	case faint:
+	case styleFaint:
 		return "\x1b[2m"
-	case good:
+	case styleSuccess:
 		return "\x1b[32m"
-	case bad:
+	case styleError:
 		return "\x1b[31m"
-	case unsure:
+	case styleWarning:
 		return "\x1b[33m"
-	case normal:
+	case styleNormal:
 	}
 	return ""
 }
 
-// paint gives text a style. Widths are measured before painting.
-func (p *page) paint(s style, text string) string {
-	if !p.colour || s == normal || text == "" {
+// colourize wraps text in the ANSI codes of a style if colours are enabled. Measure the width of
+// text before calling it.
+func (p *printer) colourize(s style, text string) string {
+	if !p.colour || s == styleNormal || text == "" {
 		return text
 	}
-	return s.code() + text + "\x1b[0m"
+	return s.ansiCode() + text + "\x1b[0m"
 }
 
-// columns is how many columns text takes. Everything but wide scripts takes one
-// a rune; those, which names and descriptions may hold, take two (Unicode
-// Standard Annex 11, the ranges in use).
-func columns(text string) int {
+// displayWidth returns the number of terminal columns that text occupies. Most runes take one
+// column. Wide characters, which may occur in names and descriptions, take two (the commonly used
+// ranges of Unicode Standard Annex 11).
+func displayWidth(text string) int {
 	n := 0
 	for _, r := range text {
-		n += runeColumns(r)
+		n += runeWidth(r)
 	}
 	return n
 }
 
-func runeColumns(r rune) int {
+func runeWidth(r rune) int {
 	switch {
-	case unicode.In(r, unicode.Mn, unicode.Me), joins(r):
+	case unicode.In(r, unicode.Mn, unicode.Me), isZeroWidthJoiner(r):
 		return 0
 	case r >= 0x1100 && r <= 0x115f, r >= 0x2e80 && r <= 0xa4cf, r >= 0xac00 && r <= 0xd7a3,
 		r >= 0xf900 && r <= 0xfaff, r >= 0xfe30 && r <= 0xfe6f, r >= 0xff00 && r <= 0xff60,
@@ -67,18 +68,18 @@ func runeColumns(r rune) int {
 	return 1
 }
 
-// joins reports whether a character has no width and joins its neighbours, or keeps them apart:
-// emoji of several persons and Persian words need it.
-func joins(r rune) bool { return r == '\u200c' || r == '\u200d' }
+// isZeroWidthJoiner reports whether r is the zero-width joiner or non-joiner. Composite emoji and
+// Persian words need these characters.
+func isZeroWidthJoiner(r rune) bool { return r == '\u200c' || r == '\u200d' }
 
-// clean makes text from a file harmless on a terminal: the end of a line becomes a space, what is
-// not printable otherwise a question mark.
-func clean(text string) string {
+// sanitizeLine makes text from a file safe to print on a terminal. It replaces newlines and tabs
+// with spaces, and other unprintable characters with question marks.
+func sanitizeLine(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r == '\n' || r == '\t':
 			return ' '
-		case joins(r):
+		case isZeroWidthJoiner(r):
 			return r
 		}
 		if r == utf8.RuneError || !unicode.IsGraphic(r) {
@@ -88,9 +89,9 @@ func clean(text string) string {
 	}, text)
 }
 
-// shorten cuts text to width columns by leaving out its middle.
-func shorten(text string, width int) string {
-	if columns(text) <= width {
+// elideMiddle shortens text to width columns by replacing its middle with an ellipsis.
+func elideMiddle(text string, width int) string {
+	if displayWidth(text) <= width {
 		return text
 	}
 	if width < 1 {
@@ -101,13 +102,13 @@ func shorten(text string, width int) string {
 	for {
 		next := left[0]
 		left = left[1:]
-		if columns(head)+columns(tail)+runeColumns(next)+1 > width {
+		if displayWidth(head)+displayWidth(tail)+runeWidth(next)+1 > width {
 			break
 		}
 		head += string(next)
 		last := right[len(right)-1]
 		right = right[:len(right)-1]
-		if columns(head)+columns(tail)+runeColumns(last)+1 > width {
+		if displayWidth(head)+displayWidth(tail)+runeWidth(last)+1 > width {
 			break
 		}
 		tail = string(last) + tail
@@ -115,9 +116,9 @@ func shorten(text string, width int) string {
 	return head + "…" + tail
 }
 
-// wrap breaks text into lines of at most width columns between words; a word
-// that is longer is broken. A number stays with its unit.
-func wrap(text string, width int) []string {
+// wrapText breaks text between words into lines of at most width columns. It splits a word that is
+// longer than a line, and keeps a number together with its unit.
+func wrapText(text string, width int) []string {
 	var lines []string
 	line := ""
 	flush := func() {
@@ -126,15 +127,15 @@ func wrap(text string, width int) []string {
 		}
 		line = ""
 	}
-	for _, word := range phrases(text, " ") {
-		if line != "" && columns(line)+1+columns(word) <= width {
+	for _, word := range splitKeepingUnits(text, " ") {
+		if line != "" && displayWidth(line)+1+displayWidth(word) <= width {
 			line += " " + word
 			continue
 		}
 		flush()
-		for columns(word) > width {
+		for displayWidth(word) > width {
 			var head string
-			head, word = split(word, width)
+			head, word = splitAtWidth(word, width)
 			lines = append(lines, head)
 		}
 		line = word
@@ -143,13 +144,13 @@ func wrap(text string, width int) []string {
 	return lines
 }
 
-// phrases are the words of text, a number together with its unit, with what joins
-// these.
-func phrases(text, joint string) []string {
+// splitKeepingUnits splits text into words, but keeps a number and its unit in one element, joined
+// by separator.
+func splitKeepingUnits(text, separator string) []string {
 	var out []string
 	for word := range strings.FieldsSeq(text) {
 		if n := len(out); n > 0 && isUnit(word) && strings.ContainsAny(out[n-1][:1], "-0123456789") {
-			out[n-1] += joint + word
+			out[n-1] += separator + word
 			continue
 		}
 		out = append(out, word)
@@ -157,8 +158,8 @@ func phrases(text, joint string) []string {
 	return out
 }
 
-// isUnit reports whether a word is a unit as result.Quantity writes it, perhaps
-// with a comma or the like behind it.
+// isUnit reports whether a word is a unit as result.FormatQuantity formats it, ignoring trailing
+// punctuation.
 func isUnit(word string) bool {
 	switch strings.TrimRight(word, ";,.:)") {
 	case "%", "ns", "µs", "ms", "s", "min", "h", "days",
@@ -168,15 +169,15 @@ func isUnit(word string) bool {
 	return false
 }
 
-// split cuts a word after at most width columns.
-func split(word string, width int) (head, rest string) {
+// splitAtWidth splits a word after at most width columns.
+func splitAtWidth(word string, width int) (head, rest string) {
 	n := 0
 	for i, r := range word {
-		if n += runeColumns(r); n > width {
+		if n += runeWidth(r); n > width {
 			return word[:i], word[i:]
 		}
 	}
 	return word, ""
 }
 
-func pad(n int) string { return strings.Repeat(" ", max(n, 0)) }
+func spaces(n int) string { return strings.Repeat(" ", max(n, 0)) }

@@ -10,72 +10,74 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// Verification writes what came of holding predictions against measurements: the
-// verdict in sentences, a table for each scenario of the rows that count, what
-// missed, and where there are several scenarios a table by metric. Everything
-// else is in the JSON. No line is longer than the width. The only errors are w's.
-func Verification(w io.Writer, v *verify.Verification, options TerminalOptions) error {
+// WriteVerification writes a text comparison of predictions with measurements: for each scenario a
+// table of the scored rows and the mispredictions, a table by metric if there are several
+// scenarios, and the overall verdict. Other details appear only in the JSON. No line exceeds the
+// width. It fails only if writing to w fails.
+func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOptions) error {
 	width := options.Width
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour}
+	p := printer{width: min(max(width, minWidth), maxWidth), colour: options.Colour}
 	for i := range v.Scenarios {
 		if i > 0 {
-			p.line("")
+			p.writeLine("")
 		}
-		p.comparison(&v.Scenarios[i])
+		p.writeVerifiedScenario(&v.Scenarios[i])
 	}
-	p.byMetric(v)
-	p.goals(v)
-	p.origin(v)
-	p.conclusion(v)
+	p.writeAccuracyByMetric(v)
+	p.writeAccuracyGoals(v)
+	p.writeVerificationMetadata(v)
+	p.writeOverallVerdict(v)
 	if _, err := io.WriteString(w, p.out.String()); err != nil {
 		return fmt.Errorf("writing the table: %w", err)
 	}
 	return nil
 }
 
-// comparison writes one scenario.
-func (p *page) comparison(s *verify.Scenario) {
-	p.paragraph(string(s.Verdict)+pad(columnGap), styleOf(s.Verdict), clean(s.Name))
-	for _, line := range joined(comparedParts(s), " · ", p.width) {
-		p.line(line)
+// writeVerifiedScenario writes the verdict, scored rows and findings of one scenario in a
+// verification.
+func (p *printer) writeVerifiedScenario(s *verify.Scenario) {
+	p.writeParagraph(string(s.Verdict)+spaces(columnGap), verificationStyle(s.Verdict), sanitizeLine(s.Name))
+	for _, line := range joinWrapped(verifiedScenarioMetadata(s), " · ", p.width) {
+		p.writeLine(line)
 	}
-	for _, doubt := range s.Doubts {
-		p.paragraph("warning: ", unsure, clean(doubt))
+	for _, warning := range s.Ambiguities {
+		p.writeParagraph("warning: ", styleWarning, sanitizeLine(warning))
 	}
 	if s.Partial {
-		p.paragraph("partial: ", unsure, "it was cut; this is what was done")
+		p.writeParagraph("partial: ", styleWarning, "it was cut; this is what was done")
 	}
-	if t := countedRows(s); len(t.rows) > 0 {
-		p.add(t)
-		p.paragraph("together: ", bold, together(&s.Summary))
+	if t := scoredRowsTable(s); len(t.rows) > 0 {
+		p.writeTable(t)
+		p.writeParagraph("together: ", styleBold, describeAccuracy(&s.Summary))
 	}
-	for _, line := range certain(s) {
-		p.paragraph("= ", faint, line)
+	for _, line := range describeUnscoredMetrics(s) {
+		p.writeParagraph("= ", styleFaint, line)
 	}
-	p.sentences(s)
+	p.writeFindings(s)
 }
 
-// comparedParts say what was predicted and measured, in parts.
-func comparedParts(s *verify.Scenario) []string {
-	replications := result.Counted(s.Replications, "run")
-	if s.Draws > 1 {
-		replications += fmt.Sprintf(" on %d draws of the profile", s.Draws)
+// verifiedScenarioMetadata returns the model, the numbers of predicted and measured runs, and the
+// spec hash of a verified scenario.
+func verifiedScenarioMetadata(s *verify.Scenario) []string {
+	replications := result.Plural(s.Replications, "run")
+	if s.ProfileDraws > 1 {
+		replications += fmt.Sprintf(" on %d draws of the profile", s.ProfileDraws)
 	}
-	parts := []string{"predicted: " + s.Plane + ", " + replications, "measured: " + result.Counted(s.Repetitions, "repetition")}
+	parts := []string{"predicted: " + s.Plane + ", " + replications, "measured: " + result.Plural(s.Repetitions, "repetition")}
 	if s.SpecSHA256 != "" {
 		parts = append(parts, "spec "+s.SpecSHA256[:min(len(s.SpecSHA256), 12)])
 	}
 	return parts
 }
 
-// countedRows are the rows that count.
-func countedRows(s *verify.Scenario) *table {
+// scoredRowsTable returns a table of the rows that count towards a scenario's verification verdict.
+func scoredRowsTable(s *verify.Scenario) *table {
 	t := &table{
 		title: "what counts",
-		heads: []head{
+		headers: []columnHeader{
 			{"95 % interval", 0},
 			{"measured", 1},
 			{"inside", 0},
@@ -89,16 +91,16 @@ func countedRows(s *verify.Scenario) *table {
 		if !r.Counted {
 			continue
 		}
-		t.rows = append(t.rows, row{name: clean(r.Title()), figures: []string{
-			r.Interval(), measured(r), fmt.Sprintf("%d of %d", r.Covered, r.Values),
-			percent(float64(r.RelativeError)), ratio(float64(r.WidthRatio)), ratio(float64(r.Score / r.Reference)),
-		}, style: rowStyle(r.Verdict)})
+		t.rows = append(t.rows, tableRow{name: sanitizeLine(r.Title()), cells: []string{
+			r.FormatInterval(), formatMeasuredRange(r), fmt.Sprintf("%d of %d", r.Covered, r.Values),
+			formatPercent(float64(r.RelativeError)), formatRatio(float64(r.WidthRatio)), formatRatio(float64(r.Score / r.ReferenceScore)),
+		}, style: scoredRowStyle(r.Verdict)})
 	}
 	return t
 }
 
-// measured writes the range of a row's measured values.
-func measured(r *verify.Row) string {
+// formatMeasuredRange formats the range from the lowest to the highest measured value of a row.
+func formatMeasuredRange(r *verify.Row) string {
 	low, high := math.Inf(1), math.Inf(-1)
 	for _, v := range r.Measured {
 		if v := float64(v); !math.IsNaN(v) {
@@ -108,30 +110,32 @@ func measured(r *verify.Row) string {
 	if low > high {
 		return noValue
 	}
-	return result.Span(low, high, r.Unit)
+	return result.FormatRange(low, high, r.Unit)
 }
 
-// percent writes a relative error in so many digits as it deserves.
-func percent(share float64) string {
+// formatPercent formats a fraction, such as a relative error, as a percentage with about two
+// significant digits.
+func formatPercent(share float64) string {
 	if math.IsNaN(share) {
 		return noValue
 	}
-	return twoDigits(100*share) + " %"
+	return formatTwoDigits(100*share) + " %"
 }
 
-// ratio writes a ratio likewise.
-func ratio(v float64) string {
+// formatRatio formats a ratio with about two significant digits.
+func formatRatio(v float64) string {
 	if math.IsNaN(v) || math.IsInf(v, 0) {
 		return noValue
 	}
-	return twoDigits(v)
+	return formatTwoDigits(v)
 }
 
-// twoDigits writes at most 2 significant digits below 100.
-func twoDigits(v float64) string {
+// formatTwoDigits formats v with at most 2 significant digits if it is below 100, and otherwise as
+// an integer.
+func formatTwoDigits(v float64) string {
 	switch {
 	case v >= 99.5:
-		return result.Number(math.Round(v))
+		return result.FormatNumber(math.Round(v))
 	case v >= 9.95:
 		return fmt.Sprintf("%.0f", v)
 	case v >= 0.95:
@@ -144,16 +148,17 @@ func twoDigits(v float64) string {
 	return "0"
 }
 
-// together sums a summary up.
-func together(s *verify.Summary) string {
-	parts := []string{fmt.Sprintf("%s of %s inside", result.Number(float64(s.Covered)), result.Number(float64(s.Values)))}
-	if !math.IsNaN(float64(s.Share)) {
-		parts[0] += " (" + result.Percent(float64(s.Share)) + ")"
+// describeAccuracy returns one line with a verification's interval coverage and its median error,
+// interval width and score.
+func describeAccuracy(s *verify.Summary) string {
+	parts := []string{fmt.Sprintf("%s of %s inside", result.FormatNumber(float64(s.Covered)), result.FormatNumber(float64(s.Values)))}
+	if !math.IsNaN(float64(s.Coverage)) {
+		parts[0] += " (" + result.FormatPercent(float64(s.Coverage)) + ")"
 	}
 	for _, figure := range []struct{ text, words string }{
-		{percent(float64(s.RelativeError)), "median error "},
-		{ratio(float64(s.WidthRatio)), "median width "},
-		{ratio(float64(s.ScoreMedian)), "median score "},
+		{formatPercent(float64(s.RelativeError)), "median error "},
+		{formatRatio(float64(s.WidthRatio)), "median width "},
+		{formatRatio(float64(s.ScoreMedian)), "median score "},
 	} {
 		if figure.text != noValue {
 			parts = append(parts, figure.words+figure.text)
@@ -162,14 +167,14 @@ func together(s *verify.Summary) string {
 	return strings.Join(parts, ", ")
 }
 
-// certain lists what was predicted and measured as one value throughout, and what
-// was not observed.
-func certain(s *verify.Scenario) (lines []string) {
+// describeUnscoredMetrics lists the metrics that had the same constant value in prediction and
+// measurement, and those that one side did not observe.
+func describeUnscoredMetrics(s *verify.Scenario) (lines []string) {
 	var same []string
 	for i := range s.Rows {
 		r := &s.Rows[i]
 		if _, labels := result.SplitName(r.Metric); r.Reason == "certain" && labels == "" {
-			same = append(same, clean(r.Title())+" "+result.Quantity(float64(r.Median), r.Unit))
+			same = append(same, sanitizeLine(r.Title())+" "+result.FormatQuantity(float64(r.Median), r.Unit))
 		}
 	}
 	if len(same) > 0 {
@@ -182,7 +187,7 @@ func certain(s *verify.Scenario) (lines []string) {
 		var names []string
 		for _, a := range s.NotObserved {
 			if _, labels := result.SplitName(a.Metric); a.Side == side.name && labels == "" {
-				names = append(names, clean(a.Metric))
+				names = append(names, sanitizeLine(a.Metric))
 			}
 		}
 		if len(names) > 0 {
@@ -192,110 +197,117 @@ func certain(s *verify.Scenario) (lines []string) {
 	return lines
 }
 
-// mostSentences is how many sentences of a scenario a terminal shows.
-const mostSentences = 12
+// maxFindings is the number of mispredictions that terminal output lists for each verified
+// scenario.
+const maxFindings = 12
 
-// sentences write what missed, what was disturbed, and the warnings.
-func (p *page) sentences(s *verify.Scenario) {
-	if len(s.Words)+len(s.Notes)+len(s.Disturbed)+len(s.Warnings) > 0 {
-		p.line("")
+// writeFindings writes a verified scenario's mispredictions, notes, disturbed repetitions and
+// warnings.
+func (p *printer) writeFindings(s *verify.Scenario) {
+	if len(s.Explanation)+len(s.Notes)+len(s.Disturbed)+len(s.Warnings) > 0 {
+		p.writeLine("")
 	}
-	for i, words := range s.Words {
-		if i == mostSentences {
-			p.paragraph("- ", normal, fmt.Sprintf("and %d more, in the JSON.", len(s.Words)-i))
+	for i, finding := range s.Explanation {
+		if i == maxFindings {
+			p.writeParagraph("- ", styleNormal, fmt.Sprintf("and %d more, in the JSON.", len(s.Explanation)-i))
 			break
 		}
-		p.paragraph("- ", sentenceStyle(words), clean(words))
+		p.writeParagraph("- ", findingStyle(finding), sanitizeLine(finding))
 	}
-	for _, words := range s.Notes {
-		p.paragraph("- ", unsure, clean(words))
+	for _, finding := range s.Notes {
+		p.writeParagraph("- ", styleWarning, sanitizeLine(finding))
 	}
 	for _, d := range s.Disturbed {
-		p.paragraph("! ", unsure, clean(disturbed(d)))
+		p.writeParagraph("! ", styleWarning, sanitizeLine(describeDisturbance(d)))
 	}
 	for _, w := range s.Warnings {
 		if !strings.Contains(w, " was disturbed: ") {
-			p.paragraph("! ", unsure, clean(w))
+			p.writeParagraph("! ", styleWarning, sanitizeLine(w))
 		}
 	}
 }
 
-// sentenceStyle marks what is said of a row that fails.
-func sentenceStyle(words string) style {
-	if strings.HasPrefix(words, verify.GrosslyOff) {
-		return bad
+// findingStyle returns the error style for a finding about a grossly mispredicted row, and
+// otherwise the normal style.
+func findingStyle(finding string) style {
+	if strings.HasPrefix(finding, verify.GrossMissPrefix) {
+		return styleError
 	}
-	return normal
+	return styleNormal
 }
 
-func disturbed(d verify.Disturbance) string {
+func describeDisturbance(d verify.Disturbance) string {
 	return fmt.Sprintf("repetition %d was disturbed, and counts all the same: %s", d.Repetition, d.Reason)
 }
 
-// byMetric writes each metric over all scenarios.
-func (p *page) byMetric(v *verify.Verification) {
+// writeAccuracyByMetric writes the accuracy of each metric over all scenarios, if there are at
+// least two scenarios.
+func (p *printer) writeAccuracyByMetric(v *verify.Verification) {
 	if len(v.Scenarios) < 2 {
 		return
 	}
-	p.add(metricsTable(v))
-	p.paragraph("together: ", bold, together(&v.Pooled))
+	p.writeTable(accuracyByMetricTable(v))
+	p.writeParagraph("together: ", styleBold, describeAccuracy(&v.Pooled))
 }
 
-func metricsTable(v *verify.Verification) *table {
+func accuracyByMetricTable(v *verify.Verification) *table {
 	t := &table{
-		title: "all scenarios, by metric",
-		heads: []head{{"inside", 0}, {"share", 1}, {"error", 0}, {"width", 2}, {"score", 3}},
+		title:   "all scenarios, by metric",
+		headers: []columnHeader{{"inside", 0}, {"share", 1}, {"error", 0}, {"width", 2}, {"score", 3}},
 	}
 	for i := range v.Metrics {
 		m := &v.Metrics[i]
-		t.rows = append(t.rows, row{name: clean(m.Name), figures: []string{
-			fmt.Sprintf("%d of %d", m.Covered, m.Values), result.Percent(float64(m.Share)),
-			percent(float64(m.RelativeError)), ratio(float64(m.WidthRatio)), ratio(float64(m.ScoreMedian)),
+		t.rows = append(t.rows, tableRow{name: sanitizeLine(m.Name), cells: []string{
+			fmt.Sprintf("%d of %d", m.Covered, m.Values), result.FormatPercent(float64(m.Coverage)),
+			formatPercent(float64(m.RelativeError)), formatRatio(float64(m.WidthRatio)), formatRatio(float64(m.ScoreMedian)),
 		}})
 	}
 	return t
 }
 
-// goals writes the numbers to reach.
-func (p *page) goals(v *verify.Verification) {
+// writeAccuracyGoals writes each accuracy goal and whether it was met.
+func (p *printer) writeAccuracyGoals(v *verify.Verification) {
 	if v.Pooled.Values == 0 {
 		return
 	}
-	p.line("")
-	p.line(p.paint(bold, "accuracy goals"))
+	p.writeLine("")
+	p.writeLine(p.colourize(styleBold, "accuracy goals"))
 	for _, g := range v.Goals {
-		met, style := "met     ", good
+		status, style := "met     ", styleSuccess
 		if !g.Met {
-			met, style = "missed  ", unsure
+			status, style = "missed  ", styleWarning
 		}
-		p.paragraph(met, style, clean(goalWords(&g)))
+		p.writeParagraph(status, style, sanitizeLine(describeGoal(&g)))
 	}
 }
 
-func goalWords(g *verify.Goal) string { return goalSubject(g) + ": " + goalObserved(g) }
+func describeGoal(g *verify.Goal) string { return formatGoalLimit(g) + ": " + formatGoalObserved(g) }
 
-func goalSubject(g *verify.Goal) string { return g.Name + " " + result.Number(float64(g.Limit)) }
+func formatGoalLimit(g *verify.Goal) string {
+	return g.Name + " " + result.FormatNumber(float64(g.Limit))
+}
 
-func goalObserved(g *verify.Goal) string {
+func formatGoalObserved(g *verify.Goal) string {
 	if math.IsNaN(float64(g.Observed)) {
 		return "no value"
 	}
-	return result.Number(float64(g.Observed))
+	return result.FormatNumber(float64(g.Observed))
 }
 
-// origin writes where the profile comes from and what was measured on.
-func (p *page) origin(v *verify.Verification) {
-	parts := originParts(v)
+// writeVerificationMetadata writes the source of the calibration profile, and the Kafka version and
+// image that were measured.
+func (p *printer) writeVerificationMetadata(v *verify.Verification) {
+	parts := verificationMetadata(v)
 	if len(parts) == 0 {
 		return
 	}
-	p.line("")
-	for _, line := range joined(parts, " · ", p.width) {
-		p.line(line)
+	p.writeLine("")
+	for _, line := range joinWrapped(parts, " · ", p.width) {
+		p.writeLine(line)
 	}
 }
 
-func originParts(v *verify.Verification) (parts []string) {
+func verificationMetadata(v *verify.Verification) (parts []string) {
 	if c := v.Calibration; c != nil && c.Profile != "" {
 		parts = append(parts, strings.TrimSuffix("profile "+c.Profile+", "+c.Source, ", "))
 	}
@@ -313,33 +325,33 @@ func originParts(v *verify.Verification) (parts []string) {
 	return parts
 }
 
-// conclusion writes the verdict.
-func (p *page) conclusion(v *verify.Verification) {
-	p.line("")
+// writeOverallVerdict writes the verdict and the warnings of the whole verification.
+func (p *printer) writeOverallVerdict(v *verify.Verification) {
+	p.writeLine("")
 	if v.Partial {
-		p.paragraph("partial: ", unsure, "it was cut; the verdict is of what was done")
+		p.writeParagraph("partial: ", styleWarning, "it was cut; the verdict is of what was done")
 	}
-	p.paragraph(string(v.Verdict)+pad(columnGap), styleOf(v.Verdict), clean(strings.Join(v.Words, " ")))
+	p.writeParagraph(string(v.Verdict)+spaces(columnGap), verificationStyle(v.Verdict), sanitizeLine(strings.Join(v.Explanation, " ")))
 	for _, w := range v.Warnings {
-		p.paragraph("! ", unsure, clean(w))
+		p.writeParagraph("! ", styleWarning, sanitizeLine(w))
 	}
 }
 
-func styleOf(v verify.Verdict) style {
+func verificationStyle(v verify.Verdict) style {
 	switch v {
 	case verify.Pass:
-		return good
+		return styleSuccess
 	case verify.Fail:
-		return bad
+		return styleError
 	case verify.Inconclusive, verify.NoData:
 	}
-	return unsure
+	return styleWarning
 }
 
-// rowStyle marks what is not as predicted.
-func rowStyle(v verify.Verdict) style {
+// scoredRowStyle returns a style that highlights a verification row unless it passed.
+func scoredRowStyle(v verify.Verdict) style {
 	if v == verify.Pass {
-		return normal
+		return styleNormal
 	}
-	return styleOf(v)
+	return verificationStyle(v)
 }

@@ -8,28 +8,28 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// verificationReport makes the document of a verification: verdicts first, then
-// each scenario, predicted and measured over each other.
+// verificationReport builds the report document for a verification: first the verdicts, then each
+// scenario with predicted and measured values overlaid.
 func verificationReport(v *verify.Verification) *document {
 	title := "Verification"
 	if len(v.Scenarios) == 1 {
 		title += " of " + v.Scenarios[0].Name
 	}
-	d := &document{title: title, parts: originParts(v), lead: "What was predicted, and what real Kafka did."}
-	d.add(section{"verdicts", "Verdicts", verificationVerdicts(v)})
+	d := &document{title: title, metadata: verificationMetadata(v), description: "What was predicted, and what real Kafka did."}
+	d.addSection(section{"verdicts", "Verdicts", verificationVerdictBlocks(v)})
 	if len(v.Scenarios) > 1 {
-		d.add(section{"metrics", "By metric, over all scenarios", []block{
-			{table: metricsTable(v)}, marked("Together: ", bold, together(&v.Pooled)),
+		d.addSection(section{"metrics", "By metric, over all scenarios", []block{
+			{table: accuracyByMetricTable(v)}, labelledBlock("Together: ", styleBold, describeAccuracy(&v.Pooled)),
 		}})
 	}
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
-		d.add(section{scenarioID(i), s.Name, comparedBlocks(s)})
+		d.addSection(section{scenarioID(i), s.Name, verifiedScenarioBlocks(s)})
 	}
 	if c := v.Calibration; c != nil && len(c.Provenance) > 0 {
-		d.add(section{"calibration", "The calibration", []block{
-			paragraph("Where the profile of the machine comes from, that the prediction was made with:"),
-			{source: strings.Join(c.Provenance, "\n")},
+		d.addSection(section{"calibration", "The calibration", []block{
+			paragraphBlock("Where the profile of the machine comes from, that the prediction was made with:"),
+			{sourceText: strings.Join(c.Provenance, "\n")},
 		}})
 	}
 	return d
@@ -37,89 +37,90 @@ func verificationReport(v *verify.Verification) *document {
 
 func scenarioID(i int) string { return fmt.Sprintf("scenario-%d", i+1) }
 
-func verificationVerdicts(v *verify.Verification) []block {
-	all := []verdict{{word: string(v.Verdict), style: styleOf(v.Verdict), subject: "all scenarios together", evidence: strings.Join(v.Words, " ")}}
+func verificationVerdictBlocks(v *verify.Verification) []block {
+	all := []verdictEntry{{label: string(v.Verdict), style: verificationStyle(v.Verdict), subject: "all scenarios together", evidence: strings.Join(v.Explanation, " ")}}
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
-		all = append(all, verdict{
-			word: string(s.Verdict), style: styleOf(s.Verdict), subject: s.Name, evidence: together(&s.Summary), link: scenarioID(i),
+		all = append(all, verdictEntry{
+			label: string(s.Verdict), style: verificationStyle(s.Verdict), subject: s.Name, evidence: describeAccuracy(&s.Summary), sectionID: scenarioID(i),
 		})
 	}
 	blocks := []block{{verdicts: all}}
 	if v.Partial {
-		blocks = append(blocks, marked("Partial: ", unsure, "it was cut; the verdict is of what was done"))
+		blocks = append(blocks, labelledBlock("Partial: ", styleWarning, "it was cut; the verdict is of what was done"))
 	}
 	for _, w := range v.Warnings {
-		blocks = append(blocks, marked("Warning: ", unsure, w))
+		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
 	}
 	if v.Pooled.Values > 0 {
-		var goals []verdict
+		var goals []verdictEntry
 		for i := range v.Goals {
 			g := &v.Goals[i]
-			out := verdict{word: "missed", style: unsure, subject: goalSubject(g), evidence: "here " + goalObserved(g)}
+			out := verdictEntry{label: "missed", style: styleWarning, subject: formatGoalLimit(g), evidence: "here " + formatGoalObserved(g)}
 			if g.Met {
-				out.word, out.style = "met", good
+				out.label, out.style = "met", styleSuccess
 			}
 			goals = append(goals, out)
 		}
-		blocks = append(blocks, paragraph("Accuracy goals:"), block{verdicts: goals})
+		blocks = append(blocks, paragraphBlock("Accuracy goals:"), block{verdicts: goals})
 	}
 	return blocks
 }
 
-// comparedBlocks tell of one scenario.
-func comparedBlocks(s *verify.Scenario) []block {
-	blocks := []block{marked(string(s.Verdict)+": ", styleOf(s.Verdict), strings.Join(comparedParts(s), " · "))}
-	for _, doubt := range s.Doubts {
-		blocks = append(blocks, marked("Warning: ", unsure, doubt))
+// verifiedScenarioBlocks returns the content of one scenario's section in a verification report.
+func verifiedScenarioBlocks(s *verify.Scenario) []block {
+	blocks := []block{labelledBlock(string(s.Verdict)+": ", verificationStyle(s.Verdict), strings.Join(verifiedScenarioMetadata(s), " · "))}
+	for _, warning := range s.Ambiguities {
+		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, warning))
 	}
 	if s.Partial {
-		blocks = append(blocks, marked("Partial: ", unsure, "it was cut; this is what was done"))
+		blocks = append(blocks, labelledBlock("Partial: ", styleWarning, "it was cut; this is what was done"))
 	}
-	for _, words := range s.Words {
-		blocks = append(blocks, marked("", sentenceStyle(words), words))
+	for _, text := range s.Explanation {
+		blocks = append(blocks, labelledBlock("", findingStyle(text), text))
 	}
-	for _, words := range s.Notes {
-		blocks = append(blocks, marked("", unsure, words))
+	for _, text := range s.Notes {
+		blocks = append(blocks, labelledBlock("", styleWarning, text))
 	}
 	for _, d := range s.Disturbed {
-		blocks = append(blocks, marked("Warning: ", unsure, disturbed(d)))
+		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, describeDisturbance(d)))
 	}
 	for _, w := range s.Warnings {
 		if !strings.Contains(w, " was disturbed: ") {
-			blocks = append(blocks, marked("Warning: ", unsure, w))
+			blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
 		}
 	}
-	figures := plot.Scenario(s)
-	shown, more := pick(figures)
-	blocks = append(blocks, block{figures: shown, uneven: true})
-	if t := countedRows(s); len(t.rows) > 0 {
-		blocks = append(blocks, block{table: t}, marked("Together: ", bold, together(&s.Summary)))
+	figures := plot.VerificationFigures(s)
+	primary, secondary := splitPrimaryFigures(figures)
+	blocks = append(blocks, block{figures: primary, unevenHeights: true})
+	if t := scoredRowsTable(s); len(t.rows) > 0 {
+		blocks = append(blocks, block{table: t}, labelledBlock("Together: ", styleBold, describeAccuracy(&s.Summary)))
 	}
-	for _, line := range certain(s) {
-		blocks = append(blocks, marked("", faint, line))
+	for _, line := range describeUnscoredMetrics(s) {
+		blocks = append(blocks, labelledBlock("", styleFaint, line))
 	}
-	var folded []section
-	if len(more) > 0 {
-		folded = append(folded, section{title: fmt.Sprintf("%d more figures", len(more)), blocks: []block{{figures: more, uneven: true}}})
+	var collapsed []section
+	if len(secondary) > 0 {
+		collapsed = append(collapsed, section{title: fmt.Sprintf("%d more figures", len(secondary)), blocks: []block{{figures: secondary, unevenHeights: true}}})
 	}
-	if s.Picture != nil && s.Picture.Text != "" {
-		about := s.Picture.About()
-		folded = append(folded, section{title: "The scenario", blocks: scenarioBlocks(&about, s.SpecSHA256)})
+	if s.PlotData != nil && s.PlotData.Text != "" {
+		about := s.PlotData.About()
+		collapsed = append(collapsed, section{title: "The scenario", blocks: scenarioBlocks(&about, s.SpecSHA256)})
 	}
-	return append(blocks, block{folded: folded})
+	return append(blocks, block{collapsed: collapsed})
 }
 
-// pick chooses the figures that a reader sees at once.
-func pick(figures []*plot.Figure) (shown, more []*plot.Figure) {
+// splitPrimaryFigures separates the figures that are visible by default from those in a collapsed
+// section.
+func splitPrimaryFigures(figures []*plot.Figure) (primary, secondary []*plot.Figure) {
 	for _, f := range figures {
-		first := f.Name == "overview" || f.Name == "time-records.acked" || f.Name == "time-leaderless" ||
+		isPrimary := f.Name == "overview" || f.Name == "time-records.acked" || f.Name == "time-leaderless" ||
 			strings.HasPrefix(f.Name, "time-lag.records") || f.Name == "produce.latency" || f.Name == "leader.failover"
-		if first {
-			shown = append(shown, f)
+		if isPrimary {
+			primary = append(primary, f)
 		} else {
-			more = append(more, f)
+			secondary = append(secondary, f)
 		}
 	}
-	return shown, more
+	return primary, secondary
 }

@@ -9,54 +9,54 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// runs are n runs of a leader's crash with a session timeout in seconds, as far as
-// a verification needs them.
-func runs(seed uint64, n int, session float64) []*resulttest.Run {
-	var all []*resulttest.Run
+// leaderCrashRuns returns n synthetic runs of a leader crash with the metrics that a verification
+// needs. sessionTimeout is in seconds.
+func leaderCrashRuns(seed uint64, n int, sessionTimeout float64) []*resulttest.RunBuilder {
+	var all []*resulttest.RunBuilder
 	for i := range n {
-		s := rng.New(rng.Derive(seed, uint64(i)), "render", "verification")
-		away := session - 2*s.Float64() + 1.125*s.Float64()
+		s := rng.New(rng.DeriveSeed(seed, uint64(i)), "render", "verification")
+		failover := sessionTimeout - 2*s.Float64() + 1.125*s.Float64()
 		median := 0.005 * math.Exp(0.05*s.Norm())
 		var latencies []int64
 		for range 200 {
 			latencies = append(latencies, int64(1e9*median*math.Exp(0.4*s.Norm())))
 		}
-		latencies = append(latencies, int64(1e9*(away+0.2*s.Exp())))
+		latencies = append(latencies, int64(1e9*(failover+0.2*s.Exp())))
 		generated := float64(40000 + s.IntN(800) - 400)
-		all = append(all, resulttest.NewRun().
+		all = append(all, resulttest.NewRunBuilder().
 			Count("acked", generated).Count("delivered", generated).
 			Value("elections.clean", 4).
-			Value("produce.stall", away+0.3*s.Exp()).
-			Value("leaderless.time", 4*away).
+			Value("produce.stall", failover+0.3*s.Exp()).
+			Value("leaderless.time", 4*failover).
 			Value("lag.drain", 2+s.Float64()).
 			Value("rebalance.pause", math.NaN()).
 			Distribution("produce.latency", latencies...).
-			Distribution("leader.failover", int64(1e9*away), int64(1e9*away)+4e6).
+			Distribution("leader.failover", int64(1e9*failover), int64(1e9*failover)+4e6).
 			Distribution("network.in", int64(1e6+1000*s.Norm())))
 	}
 	return all
 }
 
-// verified is a verification of a scenario that is predicted well and one that is
-// not: its brokers are fenced after 9 s and not after 6 s.
-func verified(t *testing.T) *verify.Verification {
+// sampleVerification returns a verification of two scenarios. The first is predicted well. The
+// second is not: its brokers are fenced after 9 s instead of the predicted 6 s.
+func sampleVerification(t *testing.T) *verify.Verification {
 	t.Helper()
 	var inputs []verify.Input
 	for i, name := range []string{"leader-kill-acks-all", "leader-kill-acks-1"} {
-		predicted, measured := resulttest.Header(), resulttest.Header()
+		predicted, measured := resulttest.SampleHeader(), resulttest.SampleHeader()
 		predicted.Scenario, measured.Scenario = name, name
 		measured.Origin, measured.Plane = result.Measured, "kafka"
-		seed, session := uint64(10*i), 9-3*float64(i)
-		in := verify.Input{Measured: resulttest.Set(t, measured, runs(seed+9, 3, 9)...)}
+		seed, sessionTimeout := uint64(10*i), 9-3*float64(i)
+		in := verify.Input{Measured: resulttest.NewSet(t, measured, leaderCrashRuns(seed+9, 3, 9)...)}
 		for d := range uint64(4) {
-			in.Predicted = append(in.Predicted, resulttest.Set(t, predicted, runs(seed+d, 50, session)...))
+			in.Predicted = append(in.Predicted, resulttest.NewSet(t, predicted, leaderCrashRuns(seed+d, 50, sessionTimeout)...))
 		}
 		if i == 0 {
 			in.Disturbed = []verify.Disturbance{{Repetition: 2, Reason: "the load generator was 412 ms late"}}
@@ -74,35 +74,35 @@ func verified(t *testing.T) *verify.Verification {
 	return v
 }
 
-func verification(t *testing.T, v *verify.Verification, options render.TerminalOptions) string {
+func renderVerification(t *testing.T, v *verify.Verification, options render.TerminalOptions) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := render.Verification(&b, v, options); err != nil {
+	if err := render.WriteVerification(&b, v, options); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
 }
 
-func TestVerificationGoldens(t *testing.T) {
+func TestVerificationMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
-	v := verified(t)
+	v := sampleVerification(t)
 	for _, width := range []int{40, 80, 120} {
-		golden(t, fmt.Sprintf("verification-%d.txt", width), verification(t, v, render.TerminalOptions{Width: width}))
+		checkGolden(t, fmt.Sprintf("verification-%d.txt", width), renderVerification(t, v, render.TerminalOptions{Width: width}))
 	}
-	golden(t, "verification-colour-100.txt", verification(t, v, render.TerminalOptions{Width: 100, Colour: true}))
+	checkGolden(t, "verification-colour-100.txt", renderVerification(t, v, render.TerminalOptions{Width: 100, Colour: true}))
 }
 
-func TestVerificationsKeepTheWidth(t *testing.T) {
+func TestVerificationLinesFitWidth(t *testing.T) {
 	t.Parallel()
-	long := verified(t)
+	long := sampleVerification(t)
 	long.Scenarios[0].Name = strings.Repeat("a-very-long-name", 20)
 	long.Scenarios[0].Rows[0].Metric = "records.generated{topic=" + strings.Repeat("g", 249) + "}"
 	long.Scenarios[0].Disturbed[0].Reason = strings.Repeat("x", 500)
 	long.Calibration.Source = strings.Repeat("/a/long/path", 30)
 	long.Partial = true
-	for _, v := range []*verify.Verification{long, {Verdict: verify.NoData, Words: []string{"Nothing."}}} {
+	for _, v := range []*verify.Verification{long, {Verdict: verify.NoData, Explanation: []string{"Nothing."}}} {
 		for width := 40; width <= 200; width++ {
-			for i, line := range strings.Split(verification(t, v, render.TerminalOptions{Width: width}), "\n") {
+			for i, line := range strings.Split(renderVerification(t, v, render.TerminalOptions{Width: width}), "\n") {
 				if n := utf8.RuneCountInString(line); n > width {
 					t.Fatalf("width %d, line %d has %d columns: %s", width, i+1, n, line)
 				}
@@ -111,45 +111,44 @@ func TestVerificationsKeepTheWidth(t *testing.T) {
 	}
 }
 
-func TestVerificationIsDrawnAgainFromItsFile(t *testing.T) {
+func TestVerificationOutputSurvivesJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	v := verified(t)
+	v := sampleVerification(t)
 	var file bytes.Buffer
 	if err := v.WriteJSON(&file); err != nil {
 		t.Fatal(err)
 	}
-	again, err := verify.Read(&file)
+	decoded, err := verify.Read(&file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	options := render.TerminalOptions{Width: 100}
-	if got, want := verification(t, again, options), verification(t, v, options); got != want {
+	if got, want := renderVerification(t, decoded, options), renderVerification(t, v, options); got != want {
 		t.Errorf("the table of the file is another:\n%s", got)
 	}
 }
 
-// TestADoubtStandsBeforeTheRows of what was predicted and measured.
-func TestADoubtStandsBeforeTheRows(t *testing.T) {
+func TestInputWarningPrecedesVerificationTable(t *testing.T) {
 	t.Parallel()
-	v := verified(t)
-	v.Scenarios[0].Doubts = []string{"measured.csv: its column may be no traffic"}
-	lines := strings.Split(verification(t, v, render.TerminalOptions{Width: 200}), "\n")
+	v := sampleVerification(t)
+	v.Scenarios[0].Ambiguities = []string{"measured.csv: its column may be no traffic"}
+	lines := strings.Split(renderVerification(t, v, render.TerminalOptions{Width: 200}), "\n")
 	if len(lines) < 3 || lines[2] != "warning: measured.csv: its column may be no traffic" {
 		t.Errorf("it begins with\n%s", strings.Join(lines[:5], "\n"))
 	}
 }
 
-func TestVerificationsCannotWriteToTheTerminal(t *testing.T) {
+func TestVerificationReplacesControlCharacters(t *testing.T) {
 	t.Parallel()
-	v := verified(t)
+	v := sampleVerification(t)
 	s := &v.Scenarios[0]
-	s.Name, s.Words, s.Notes = "a\x1b[2Jb", []string{"bell\a"}, []string{"and\r return"}
+	s.Name, s.Explanation, s.Notes = "a\x1b[2Jb", []string{"bell\a"}, []string{"and\r return"}
 	s.Disturbed[0].Reason, s.Warnings[0] = "\x1b[1A", "\x1b]0;x\a"
-	v.Words = []string{"\x1b[0m"}
-	if got := verification(t, v, render.TerminalOptions{}); strings.ContainsAny(got, "\x1b\a\r") {
+	v.Explanation = []string{"\x1b[0m"}
+	if got := renderVerification(t, v, render.TerminalOptions{}); strings.ContainsAny(got, "\x1b\a\r") {
 		t.Errorf("control characters came through: %q", got)
 	}
-	if err := render.Verification(fullDisk{}, v, render.TerminalOptions{}); !errors.Is(err, errFull) {
-		t.Errorf("error = %v, want %v", err, errFull)
+	if err := render.WriteVerification(failingWriter{}, v, render.TerminalOptions{}); !errors.Is(err, errDiskFull) {
+		t.Errorf("error = %v, want %v", err, errDiskFull)
 	}
 }

@@ -9,148 +9,151 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// yearsInWords say what years of failures cost: nines with their interval, and what a usual and a bad
-// run of years is like.
-func yearsInWords(set *result.Set) []statement {
+// summarizeYears returns the summary lines for a result of the yearly model: durability in nines
+// with its confidence interval, and the loss in a typical and in a bad period.
+func summarizeYears(set *result.Set) []summaryLine {
 	span := "a year"
 	if s := set.Years.Span; math.Abs(s-1) > 0.01 {
-		if whole := math.Round(s); math.Abs(s-whole) < 0.01*whole { // a year has 8,760 hours, or 8,766
+		if whole := math.Round(s); math.Abs(s-whole) < 0.01*whole { // a year may be given as 8,760 or 8,766 hours
 			s = whole
 		}
-		span = result.Quantity(s, "") + " years"
+		span = result.FormatQuantity(s, "") + " years"
 	}
-	answered, unanswered := set.Confirmations()
-	all := []statement{
-		{lead: "Durable", words: ninesInWords(set, "durability.acked.nines", "acknowledged records") + "; " + ninesInWords(set, "durability.end_to_end.nines", "all that is offered")},
-		{lead: "In " + span, words: usualYear(set)},
-		{lead: "Monitored", words: monitored(set)},
+	hasAckedProducers, hasAcksZeroProducers := set.AckModes()
+	lines := []summaryLine{
+		{label: "Durable", text: describeNines(set, "durability.acked.nines", "acknowledged records") + "; " + describeNines(set, "durability.end_to_end.nines", "all that is offered")},
+		{label: "In " + span, text: describeTypicalYear(set)},
+		{label: "Monitored", text: describeMonitoredDurability(set)},
 	}
-	const unheard = "nobody is told what is lost with acks=0, and years do not count it"
+	const acksZeroNote = "nobody is told what is lost with acks=0, and years do not count it"
 	switch {
-	case unanswered && !answered:
-		all = []statement{{"Durable", "not known: " + unheard, unsure}}
-	case unanswered:
-		all = append(all, statement{"Unheard", unheard, unsure})
+	case hasAcksZeroProducers && !hasAckedProducers:
+		lines = []summaryLine{{"Durable", "not known: " + acksZeroNote, styleWarning}}
+	case hasAcksZeroProducers:
+		lines = append(lines, summaryLine{"Unheard", acksZeroNote, styleWarning})
 	}
 	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
-		waits := func(available float64) float64 { return (1 - available) * set.Years.Span * scenario.Year.Seconds() }
-		all = append(all, statement{lead: "Writes", words: fmt.Sprintf("an average partition accepts none for %s (%s)",
-			result.Quantity(waits(m.Mean), "s"), result.QuantityInterval(result.Interval{Low: waits(m.CI95.High), High: waits(m.CI95.Low)}, "s"))})
+		unavailableSeconds := func(available float64) float64 { return (1 - available) * set.Years.Span * scenario.Year.Seconds() }
+		lines = append(lines, summaryLine{label: "Writes", text: fmt.Sprintf("an average partition accepts none for %s (%s)",
+			result.FormatQuantity(unavailableSeconds(m.Mean), "s"), result.FormatInterval(result.Interval{Low: unavailableSeconds(m.CI95.High), High: unavailableSeconds(m.CI95.Low)}, "s"))})
 	}
 	if set.Cause != nil {
-		all = append(all, causeInWords(set)...)
+		lines = append(lines, summarizeCause(set)...)
 	}
-	return all
+	return lines
 }
 
-func ninesInWords(set *result.Set, name, of string) string {
+func describeNines(set *result.Set, name, subject string) string {
 	m, found := set.Metric(name)
 	switch {
 	case !found || math.IsNaN(m.Mean):
-		return "nothing of " + of + " is lost"
+		return "nothing of " + subject + " is lost"
 	case m.Bound:
-		return fmt.Sprintf("at least %s nines of %s", result.Quantity(m.Mean, ""), of)
+		return fmt.Sprintf("at least %s nines of %s", result.FormatQuantity(m.Mean, ""), subject)
 	}
-	return fmt.Sprintf("%s nines of %s (%s)", result.Quantity(m.Mean, ""), of, result.QuantityInterval(m.CI95, ""))
+	return fmt.Sprintf("%s nines of %s (%s)", result.FormatQuantity(m.Mean, ""), subject, result.FormatInterval(m.CI95, ""))
 }
 
-// usualYear says how often nothing is lost, and else how much.
-func usualYear(set *result.Set) string {
+// describeTypicalYear gives the probability of losing an acknowledged record or, if loss is likely,
+// the median and 95th percentile of the number lost.
+func describeTypicalYear(set *result.Set) string {
 	m, found := set.Metric("records.lost.acked")
 	p, known := set.Metric("loss.probability")
 	if !found || !known {
 		return ""
 	}
 	if p.Mean == 0 {
-		words := "no acknowledged record is lost in any incident that was simulated" + set.TruncationClause()
+		text := "no acknowledged record is lost in any incident that was simulated" + set.TruncationClause()
 		if p.CI95.High > 0 {
-			words += "; the probability of any loss is below " + probability(p.CI95.High)
+			text += "; the probability of any loss is below " + formatProbability(p.CI95.High)
 		}
-		return words
+		return text
 	}
 	if p.Mean < 0.5 {
-		return fmt.Sprintf("an acknowledged record is lost with a probability of %s; on average %s are", probability(p.Mean), records(m.Mean))
+		return fmt.Sprintf("an acknowledged record is lost with a probability of %s; on average %s are", formatProbability(p.Mean), formatAckedRecords(m.Mean))
 	}
-	values := result.Observed(m.Column("value"))
-	return fmt.Sprintf("usually %s are lost, and in one of 20 more than %s", records(stats.Median(values)), records(stats.Quantile(values, 0.95)))
+	values := result.DropNaN(m.Column("value"))
+	return fmt.Sprintf("usually %s are lost, and in one of 20 more than %s", formatAckedRecords(stats.Median(values)), formatAckedRecords(stats.Quantile(values, 0.95)))
 }
 
-func probability(p float64) string {
+func formatProbability(p float64) string {
 	if p < 1e-4 && p > 0 {
 		return fmt.Sprintf("%.2g", p)
 	}
-	return result.Percent(p)
+	return result.FormatPercent(p)
 }
 
-func records(n float64) string {
+func formatAckedRecords(n float64) string {
 	if n < 1 && n > 0 {
-		return result.Number(n) + " acknowledged records"
+		return result.FormatNumber(n) + " acknowledged records"
 	}
-	return result.Number(math.Round(n)) + " acknowledged records"
+	return result.FormatNumber(math.Round(n)) + " acknowledged records"
 }
 
-// monitored is durability as producers see it, who count what they could not send.
-func monitored(set *result.Set) string {
-	all := meanOf(set, "records.generated")
-	failed := meanOf(set, "records.lost.buffer") + meanOf(set, "records.lost.expired")
-	missed := meanOf(set, "records.lost.acked")
-	if all == 0 {
+// describeMonitoredDurability describes the durability that producer-side monitoring would report,
+// which counts only the records that producers failed to send.
+func describeMonitoredDurability(set *result.Set) string {
+	generated := metricMean(set, "records.generated")
+	failed := metricMean(set, "records.lost.buffer") + metricMean(set, "records.lost.expired")
+	missed := metricMean(set, "records.lost.acked")
+	if generated == 0 {
 		return ""
 	}
-	words := "producers that count what they could not send see no loss at all"
+	text := "producers that count what they could not send see no loss at all"
 	if failed > 0 {
-		words = fmt.Sprintf("producers that count what they could not send see %s nines", result.Number(math.Round(-100*math.Log10(failed/all))/100))
+		text = fmt.Sprintf("producers that count what they could not send see %s nines", result.FormatNumber(math.Round(-100*math.Log10(failed/generated))/100))
 	}
 	if missed >= 1 {
-		words += fmt.Sprintf("; they miss %s", records(missed))
+		text += fmt.Sprintf("; they miss %s", formatAckedRecords(missed))
 	}
-	return words
+	return text
 }
 
-// yearTables are what was lost by what, and the same under other assumptions.
+// yearTables returns two tables for a result of the yearly model: loss by cause, and sensitivity to
+// the assumptions.
 func yearTables(set *result.Set) []*table {
 	y := set.Years
-	if answered, unanswered := set.Confirmations(); y == nil || unanswered && !answered {
+	if hasAckedProducers, hasAcksZeroProducers := set.AckModes(); y == nil || hasAcksZeroProducers && !hasAckedProducers {
 		return nil
 	}
-	parts := &table{title: "loss by cause", heads: []head{{"a run has", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}
-	all := 0.0
+	byCause := &table{title: "loss by cause", headers: []columnHeader{{"a run has", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}
+	total := 0.0
 	for i := range y.Parts {
-		all += y.Parts[i].Records
+		total += y.Parts[i].Records
 	}
 	for i := range y.Parts {
 		p := &y.Parts[i]
-		lost := result.Number(p.Records)
+		lost := result.FormatNumber(p.Records)
 		if p.Records == 0 {
-			lost = "< " + result.Number(p.CI95.High)
+			lost = "< " + result.FormatNumber(p.CI95.High)
 		}
-		parts.rows = append(parts.rows, row{name: p.Cause + " · " + p.Lost, figures: []string{result.Number(p.Often), lost, result.QuantityInterval(p.CI95, "records"), share(p.Records, all)}})
+		byCause.rows = append(byCause.rows, tableRow{name: p.Cause + " · " + p.Lost, cells: []string{result.FormatNumber(p.Often), lost, result.FormatInterval(p.CI95, "records"), formatShare(p.Records, total)}})
 	}
-	cases := &table{title: "sensitivity", heads: []head{{"acknowledged", 0}, {"95 % interval", 1}, {"end to end", 0}, {"any loss", 2}}}
+	sensitivity := &table{title: "sensitivity", headers: []columnHeader{{"acknowledged", 0}, {"95 % interval", 1}, {"end to end", 0}, {"any loss", 2}}}
 	for i := range y.Cases {
 		c := &y.Cases[i]
-		cases.rows = append(cases.rows, row{name: c.Name, figures: []string{
-			nines(&c.Acked), result.QuantityInterval(c.Acked.CI95, ""), nines(&c.EndToEnd), probability(c.AnyLoss),
+		sensitivity.rows = append(sensitivity.rows, tableRow{name: c.Name, cells: []string{
+			formatYearNines(&c.Acked), result.FormatInterval(c.Acked.CI95, ""), formatYearNines(&c.EndToEnd), formatProbability(c.AnyLoss),
 		}})
 	}
-	return []*table{parts, cases}
+	return []*table{byCause, sensitivity}
 }
 
-func nines(n *result.YearNines) string {
+func formatYearNines(n *result.NinesEstimate) string {
 	if math.IsNaN(n.Mean) {
-		return "≥ " + result.Quantity(n.CI95.Low, "")
+		return "≥ " + result.FormatQuantity(n.CI95.Low, "")
 	}
-	return result.Quantity(n.Mean, "")
+	return result.FormatQuantity(n.Mean, "")
 }
 
-// years writes them.
-func (p *page) years() {
+// writeYearTables writes the loss-by-cause and sensitivity tables of the yearly model.
+func (p *printer) writeYearTables() {
 	for _, t := range yearTables(p.set) {
-		p.add(t)
+		p.writeTable(t)
 	}
 }
 
-func yearSection(p *page) section {
+func yearSection(p *printer) section {
 	var blocks []block
 	for _, t := range yearTables(p.set) {
 		blocks = append(blocks, block{table: t})

@@ -8,32 +8,34 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// TestYearsTellOfPartitionsNotOfWriters: where these have a standby they do not wait for as long as a partition
-// takes no writes.
-func TestYearsTellOfPartitionsNotOfWriters(t *testing.T) {
+// TestYearlySummaryReportsPartitionDowntime checks that downtime is attributed to partitions and
+// not to producers, because a producer with a standby does not wait for the whole outage.
+func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	t.Parallel()
 	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.5, High: 0.5}}
-	told := yearsInWords(&result.Set{Years: &result.Years{Span: 1}, Metrics: []result.Metric{available}})
-	i := slices.IndexFunc(told, func(s statement) bool { return s.lead == "Writes" })
-	if want := "an average partition accepts none for 182.6 days (182.6 … 182.6 days)"; i < 0 || told[i].words != want {
-		t.Errorf("%+v, want %q", told, want)
+	lines := summarizeYears(&result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available}})
+	i := slices.IndexFunc(lines, func(s summaryLine) bool { return s.label == "Writes" })
+	if want := "an average partition accepts none for 182.6 days (182.6 … 182.6 days)"; i < 0 || lines[i].text != want {
+		t.Errorf("%+v, want %q", lines, want)
 	}
 }
 
-// TestYearsShowNoUntriedAdvice: what would have prevented one incident was not tried over a year.
-func TestYearsShowNoUntriedAdvice(t *testing.T) {
+// TestYearlySummaryOmitsUntestedFixes checks that a fix for a single incident is not suggested,
+// because it was not tested over a whole year.
+func TestYearlySummaryOmitsUntestedFixes(t *testing.T) {
 	t.Parallel()
-	for plane, want := range map[string]bool{"years": false, "batch": true} {
-		set := &result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Cure{{Setting: "another one", Price: "more"}}}}
-		set.Plane = plane
-		if got := slices.ContainsFunc(causeInWords(set), func(s statement) bool { return s.lead == "Fix" }); got != want {
-			t.Errorf("%s shows advice: %v", plane, got)
+	for model, want := range map[string]bool{"years": false, "batch": true} {
+		set := &result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{{Setting: "another one", Cost: "more"}}}}
+		set.Plane = model
+		if got := slices.ContainsFunc(summarizeCause(set), func(s summaryLine) bool { return s.label == "Fix" }); got != want {
+			t.Errorf("%s shows advice: %v", model, got)
 		}
 	}
 }
 
-// TestYearsKnowNoNinesOfWhatNobodyHears: a producer with acks=0 has no acknowledged record to lose.
-func TestYearsKnowNoNinesOfWhatNobodyHears(t *testing.T) {
+// TestYearlyDurabilityIsUnknownWithAcksZero checks that no nines are claimed for a producer with
+// acks=0, which has no acknowledged records to lose.
+func TestYearlyDurabilityIsUnknownWithAcksZero(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		acks []string
@@ -43,31 +45,32 @@ func TestYearsKnowNoNinesOfWhatNobodyHears(t *testing.T) {
 		{[]string{"acks=0", "acks=1"}, "Unheard: nobody is told"},
 		{[]string{"acks=1"}, "Durable: at least 9 nines"},
 	} {
-		set := &result.Set{Years: &result.Years{Span: 1}, Metrics: []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}}}
+		set := &result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}}}
 		for _, acks := range c.acks {
 			set.Guarantees = append(set.Guarantees, result.Guarantee{Kind: "copies", Settings: []string{acks}})
 		}
-		var told []string
-		for _, s := range yearsInWords(set) {
-			told = append(told, s.lead+": "+s.words)
+		var lines []string
+		for _, s := range summarizeYears(set) {
+			lines = append(lines, s.label+": "+s.text)
 		}
-		if all := strings.Join(told, "\n"); !strings.Contains(all, c.want) || strings.Contains(all, "nines") != slices.Contains(c.acks, "acks=1") {
+		if all := strings.Join(lines, "\n"); !strings.Contains(all, c.want) || strings.Contains(all, "nines") != slices.Contains(c.acks, "acks=1") {
 			t.Errorf("%v: %s", c.acks, all)
 		}
 	}
 }
 
-// TestLeaderlessPartitionsAreNoMoreThanElections: twelve partitions of which all copies were away for 5 min had
-// no leader for an hour together; that a few others were led again within 8 s does not make 450 of them.
-func TestLeaderlessPartitionsAreNoMoreThanElections(t *testing.T) {
+// If all replicas of twelve partitions are down for 5 min, the summed leaderless time is one hour.
+// Dividing it by the 8 s failover of a few other partitions must not report 450 leaderless
+// partitions.
+func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 	t.Parallel()
 	set := &result.Set{Replications: 1, Metrics: []result.Metric{
 		{Name: "elections.clean", Mean: 28}, {Name: "elections.unclean", Mean: 0}, {Name: "leader.failover", Mean: 8},
 	}}
-	if got, want := leaderless(set, 3600), "partitions had no leader, for 60 min if their times are summed"; got != want {
+	if got, want := describeLeaderlessTime(set, 3600), "partitions had no leader, for 60 min if their times are summed"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if got, want := leaderless(set, 32), "4 partitions had no leader for 8 s"; got != want {
+	if got, want := describeLeaderlessTime(set, 32), "4 partitions had no leader for 8 s"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

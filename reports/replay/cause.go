@@ -20,59 +20,60 @@ func (r *Replayer) FindCause(ctx context.Context) error {
 	case set.Origin != result.Simulated || set.Partial:
 		return nil
 	case set.Plane == "years":
-		return r.causeOfYears(ctx, [][]string{explain.Losses(), {explain.Stall}, explain.Duplicates()})
+		return r.findYearlyCause(ctx, [][]string{explain.LossMetrics(), {explain.MetricStall}, explain.DuplicateMetrics()})
 	default:
-		return r.lab().Explain(ctx, r.Spec, set)
+		return r.newRerunner().Explain(ctx, r.Spec, set)
 	}
 }
 
-// lab runs replications of the scenario again.
-func (r *Replayer) lab() *advice.Lab {
-	options := models.Options{Plane: r.Plane, Workers: 1, Stock: r.Cache}
-	return &advice.Lab{
-		Look: func(ctx context.Context, n int) (*eventlog.Story, error) {
-			told, err := r.look(ctx, n)
+// newRerunner returns the callbacks with which package advice reruns replications of the scenario.
+func (r *Replayer) newRerunner() *advice.Rerunner {
+	options := models.Options{Plane: r.Model, Workers: 1, Cache: r.Cache}
+	return &advice.Rerunner{
+		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
+			log, err := r.replayRun(ctx, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 			}
-			return told, err
+			return log, err
 		},
-		Follow: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Story, error) {
-			told, _, err := models.Follow(ctx, changed, options, n)
-			return told, err
+		ReplayChanged: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Log, error) {
+			log, _, err := models.RecordEvents(ctx, changed, options, n)
+			return log, err
 		},
-		Again: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
+		Rerun: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 			if full {
-				return models.Again(ctx, changed, options, n)
+				return models.Rerun(ctx, changed, options, n)
 			}
-			return models.Count(ctx, changed, options, n)
+			return models.RerunCounts(ctx, changed, options, n)
 		},
-		Each: models.OnAllCores,
+		ParallelFor: models.ParallelFor,
 	}
 }
 
-// causeOfYears is told of an incident of the kind that costs most. There is no way out of it: what prevents one incident
-// may cost more in others, and nobody has tried.
-func (r *Replayer) causeOfYears(ctx context.Context, groups [][]string) error {
+// findYearlyCause derives the root cause from one incident of the class that contributes most to
+// the loss. It suggests no fixes, because a change that prevents one incident may make others
+// worse, and that has not been tested.
+func (r *Replayer) findYearlyCause(ctx context.Context, groups [][]string) error {
 	if r.study == nil {
 		return nil
 	}
 	for _, group := range groups {
-		metric := explain.Dearest(r.Set, group)
+		metric := explain.LargestMetric(r.Set, group)
 		if metric == "" {
 			continue
 		}
-		told, kind, err := r.study.Follow(ctx, metric)
+		log, kind, err := r.study.RecordIncident(ctx, metric)
 		if err != nil {
 			return err
 		}
-		if told == nil {
+		if log == nil {
 			continue
 		}
-		if r.Set.Cause = explain.Cause(told, metric); r.Set.Cause != nil {
+		if r.Set.Cause = explain.Cause(log, metric); r.Set.Cause != nil {
 			r.Set.Cause.Cures = nil
-			r.Set.Cause.Run = 1 // as good as any: all are drawn from the same incidents
-			r.Set.Cause.Where = fmt.Sprintf("The worst for %s is “%s”, %s a run. One such incident, simulated by itself", metric, kind.Words, result.Number(kind.Often))
+			r.Set.Cause.Run = 1 // any run number will do, because all runs sample the same incidents
+			r.Set.Cause.Where = fmt.Sprintf("The worst for %s is “%s”, %s a run. One such incident, simulated by itself", metric, kind.Description, result.FormatNumber(kind.Frequency))
 			return nil
 		}
 	}

@@ -19,90 +19,91 @@ func (r *Replayer) Explain(ctx context.Context, q Request, width int) ([]byte, e
 	if r.Set.Plane == "years" {
 		return r.explainYears(ctx, q, width)
 	}
-	subjects, missing := q.happened(r.Set)
+	occurrences, missing := q.findOccurrences(r.Set)
 	var text bytes.Buffer
-	for _, x := range subjects {
-		if err := r.tell(ctx, &text, x, width); err != nil {
+	for _, x := range occurrences {
+		if err := r.writeExplanation(ctx, &text, x, width); err != nil {
 			return nil, err
 		}
 	}
-	if err := r.tellScaling(ctx, &text, q, width); err != nil {
+	if err := r.writeScalingExplanation(ctx, &text, q, width); err != nil {
 		return nil, err
 	}
-	q.tellOthers(&text, subjects, r.Set)
-	tellMissing(&text, missing, q.Run, r.Set)
+	q.writeOtherMetricHints(&text, occurrences, r.Set)
+	writeMissingMetrics(&text, missing, q.Run, r.Set)
 	return text.Bytes(), nil
 }
 
 // diagnose finds the cause of a metric in one run, exactly as the summary does.
-func (r *Replayer) diagnose(ctx context.Context, x subject) (*explain.Telling, error) {
-	return explain.Diagnose(r.Set, r.Spec, x.metric, x.replication, func() (*eventlog.Story, error) { return r.lab().Look(ctx, x.replication) })
+func (r *Replayer) diagnose(ctx context.Context, x occurrence) (*explain.Explanation, error) {
+	return explain.Diagnose(r.Set, r.Spec, x.metric, x.replication, func() (*eventlog.Log, error) { return r.newRerunner().Replay(ctx, x.replication) })
 }
 
-// tell writes the explanation of one metric.
-func (r *Replayer) tell(ctx context.Context, text *bytes.Buffer, x subject, width int) error {
-	telling, err := r.diagnose(ctx, x)
+// writeExplanation writes the step-by-step explanation of one metric in one run.
+func (r *Replayer) writeExplanation(ctx context.Context, text *bytes.Buffer, x occurrence, width int) error {
+	explanation, err := r.diagnose(ctx, x)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(text, "\n%s, run %d of %d", x.metric, x.replication+1, r.Set.Replications)
 	switch {
-	case telling == nil && x.metric == explain.Lag:
+	case explanation == nil && x.metric == explain.MetricLag:
 		_, err := fmt.Fprintln(text, "\nNo record waited a full second for its consumer.")
 		return err
-	case telling == nil:
+	case explanation == nil:
 		return bug.Errorf("run %d counts %s, but its trace has no explanation for it", x.replication+1, x.metric)
-	case telling.OfIncident:
+	case explanation.IsSampledIncident:
 		text.WriteString(": the incident that it took its times from, on a few brokers")
 	}
 	text.WriteString("\n")
-	return explain.Write(text, telling, width)
+	return explain.Write(text, explanation, width)
 }
 
-// tellScaling tells what an autoscaler decided around the worst lag of a replication: the first one,
-// whose decisions the result has, or the one that was asked for.
-func (r *Replayer) tellScaling(ctx context.Context, text *bytes.Buffer, q Request, width int) error {
+// writeScalingExplanation explains an autoscaler's decisions around the peak lag of one run. That
+// is the requested run, or else the first run, whose decisions the result contains.
+func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buffer, q Request, width int) error {
 	spec, set := r.Spec, r.Set
-	words := strings.Split(q.Metrics, ",")
-	asked := slices.Contains(words, explain.Autoscaler)
+	names := strings.Split(q.Metrics, ",")
+	requested := slices.Contains(names, explain.AutoscalerSubject)
 	switch {
-	case !asked && q.Metrics != First && !slices.Contains(words, all):
+	case !requested && q.Metrics != WorstMetrics && !slices.Contains(names, allMetrics):
 		return nil
 	case len(set.Decisions) == 0:
-		if asked {
+		if requested {
 			fmt.Fprintf(text, "\nNo autoscaler of %s decided anything.\n", spec.Name)
 		}
 		return nil
 	}
 	n := max(1, q.Run)
-	one, err := models.Again(ctx, spec, models.Options{Plane: set.Plane, Stock: r.Cache}, n-1) // the time lines of all are means
+	singleRun, err := models.Rerun(ctx, spec, models.Options{Plane: set.Plane, Cache: r.Cache}, n-1) // rerun, because the time series in Set are means over all runs
 	if err != nil {
 		return err
 	}
-	var lag *explain.Telling
-	if run := explain.Where(set, explain.Lag, q.Run); run >= 0 {
-		if lag, err = r.diagnose(ctx, subject{explain.Lag, run}); err != nil {
+	var lag *explain.Explanation
+	if run := explain.SelectRun(set, explain.MetricLag, q.Run); run >= 0 {
+		if lag, err = r.diagnose(ctx, occurrence{explain.MetricLag, run}); err != nil {
 			return err
 		}
 	}
-	telling, found := explain.Scaling(one, lag)
+	explanation, found := explain.ExplainScaling(singleRun, lag)
 	if !found {
 		return nil
 	}
-	fmt.Fprintf(text, "\n%s, run %d of %d\n", explain.Autoscaler, n, set.Replications)
-	return explain.Write(text, &telling, width)
+	fmt.Fprintf(text, "\n%s, run %d of %d\n", explain.AutoscalerSubject, n, set.Replications)
+	return explain.Write(text, &explanation, width)
 }
 
-// tellOthers says what else happened of a group of which only the worst is explained.
-func (q Request) tellOthers(text *bytes.Buffer, told []subject, set *result.Set) {
-	if q.Metrics != First {
+// writeOtherMetricHints mentions the metrics that occurred but were not explained, because only the
+// worst metric of each group is.
+func (q Request) writeOtherMetricHints(text *bytes.Buffer, explained []occurrence, set *result.Set) {
+	if q.Metrics != WorstMetrics {
 		return
 	}
-	groups, _ := q.subjects()
-	for _, x := range told {
+	groups, _ := q.metricGroups()
+	for _, x := range explained {
 		for _, group := range groups {
 			for k := slices.Index(group, x.metric) + 1; k > 0 && k < len(group); k++ {
-				if n := explain.Where(set, group[k], q.Run); n >= 0 && !slices.Contains(told, subject{group[k], n}) {
+				if n := explain.SelectRun(set, group[k], q.Run); n >= 0 && !slices.Contains(explained, occurrence{group[k], n}) {
 					fmt.Fprintf(text, "\n%s happened too, first in run %d: --explain=%s tells of it.\n", group[k], n+1, strings.TrimPrefix(group[k], "records."))
 				}
 			}
@@ -110,8 +111,8 @@ func (q Request) tellOthers(text *bytes.Buffer, told []subject, set *result.Set)
 	}
 }
 
-// tellMissing says what did not happen.
-func tellMissing(text *bytes.Buffer, missing [][]string, replication int, set *result.Set) {
+// writeMissingMetrics writes a line for each requested group of metrics that did not occur.
+func writeMissingMetrics(text *bytes.Buffer, missing [][]string, replication int, set *result.Set) {
 	where := fmt.Sprintf("any of the %d runs", set.Replications)
 	if set.Replications == 1 {
 		where = "the one run"
@@ -125,11 +126,11 @@ func tellMissing(text *bytes.Buffer, missing [][]string, replication int, set *r
 	fmt.Fprintln(text)
 	for _, group := range missing {
 		switch {
-		case slices.Equal(group, explain.Losses()):
+		case slices.Equal(group, explain.LossMetrics()):
 			fmt.Fprintf(text, "No record was lost in %s%s.\n", where, set.TruncationClause())
-		case slices.Equal(group, explain.Duplicates()):
+		case slices.Equal(group, explain.DuplicateMetrics()):
 			fmt.Fprintf(text, "No record was written or processed twice in %s.\n", where)
-		case slices.Contains(group, explain.Stall):
+		case slices.Contains(group, explain.MetricStall):
 			fmt.Fprintf(text, "No partition stalled for a second or more in %s.\n", where)
 		default:
 			fmt.Fprintf(text, "%s: none in %s.\n", strings.Join(group, ", "), where)

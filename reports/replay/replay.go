@@ -1,5 +1,5 @@
-// Package replay simulates single runs of a result again, this time with an event log. It uses the
-// log to find the root cause, to explain a run step by step, and for traces.
+// Package replay simulates individual runs of a result again with event logging enabled. The event
+// log is used to find the root cause, to explain a run step by step, and to write traces.
 package replay
 
 import (
@@ -17,47 +17,50 @@ import (
 // large. It is not safe for concurrent use.
 type Replayer struct {
 	Spec  *scenario.Spec
-	Set   *result.Set   // the result of Spec
-	Plane string        // as in the models.Options that produced Set
-	Cache *models.Stock // the incidents that were sampled for Set
+	Set   *result.Set   // the result of simulating Spec
+	Model string        // the model selection that produced Set, as in models.Options
+	Cache *models.Cache // the incidents that were sampled for Set
 
-	last  *eventlog.Story
-	study *models.YearStudy // nil unless Set is from the yearly model
+	lastLog *eventlog.Log
+	study   *models.YearStudy // nil unless Set is from the yearly model
 }
 
-// KeepStudy keeps the incidents of the yearly model for replays. Pass it as models.Options.Studied.
-func (r *Replayer) KeepStudy(study *models.YearStudy) { r.study = study }
+// SetYearStudy stores the incidents of the yearly model so that they can be replayed. Pass it as
+// models.Options.OnYearStudy.
+func (r *Replayer) SetYearStudy(study *models.YearStudy) { r.study = study }
 
-// ErrMismatch reports that the fingerprint of a replayed run differs from the one in the result.
-var ErrMismatch = errors.New("gave a different result when it was replayed")
+// ErrFingerprintMismatch reports that the fingerprint of a replayed run differs from the one in the
+// result.
+var ErrFingerprintMismatch = errors.New("gave a different result when it was replayed")
 
-// look is the story of a replication, from 0.
-func (r *Replayer) look(ctx context.Context, n int) (*eventlog.Story, error) {
-	if r.last != nil && r.last.Replication == n {
-		return r.last, nil
+// replayRun replays replication n, counted from 0, and returns its event log. It reuses the cached
+// log if that is from the same replication.
+func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) {
+	if r.lastLog != nil && r.lastLog.Replication == n {
+		return r.lastLog, nil
 	}
-	r.last = nil
-	followed, replication, err := models.Follow(ctx, r.Spec, models.Options{Plane: r.Plane, Stock: r.Cache}, n)
+	r.lastLog = nil
+	log, replication, err := models.RecordEvents(ctx, r.Spec, models.Options{Plane: r.Model, Cache: r.Cache}, n)
 	if err != nil {
 		return nil, err
 	}
 	if n < len(r.Set.Fingerprints) && replication.Fingerprint != r.Set.Fingerprints[n] {
-		return nil, errors.Join(ErrMismatch, bug.Errorf("run %d of %s %v", n+1, r.Spec.Name, ErrMismatch))
+		return nil, errors.Join(ErrFingerprintMismatch, bug.Errorf("run %d of %s %v", n+1, r.Spec.Name, ErrFingerprintMismatch))
 	}
-	r.last = followed
-	return followed, nil
+	r.lastLog = log
+	return log, nil
 }
 
 // EventLog returns the log of the run that a trace shows: the run that q selects, or else the first
 // one that Explain describes. For the yearly model it is the log of one incident, or nil if no
 // incident affects the requested metrics.
-func (r *Replayer) EventLog(ctx context.Context, q Request) (*eventlog.Story, error) {
+func (r *Replayer) EventLog(ctx context.Context, q Request) (*eventlog.Log, error) {
 	if r.Set.Plane == "years" {
-		return r.firstIncident(ctx, q)
+		return r.firstIncidentLog(ctx, q)
 	}
 	n := max(0, q.Run-1)
-	if subjects, _ := q.happened(r.Set); len(subjects) > 0 {
+	if subjects, _ := q.findOccurrences(r.Set); len(subjects) > 0 {
 		n = subjects[0].replication
 	}
-	return r.look(ctx, n)
+	return r.replayRun(ctx, n)
 }

@@ -11,95 +11,98 @@ import (
 
 // A Request selects what to explain or trace.
 type Request struct {
-	Metrics string // the value of --explain, a comma-separated list; empty for a trace alone
+	Metrics string // comma-separated value of --explain; empty if only a trace is requested
 	Run     int    // counted from 1; 0 selects the first run in which a metric occurred
 }
 
-// Values of Request.Metrics that stand for several metrics.
+// Values of Request.Metrics that select several metrics.
 const (
-	// First selects the worst kind of loss, the worst kind of duplicate and the longest stall.
-	First = "first"
-	all   = "all"
+	// WorstMetrics selects the worst kind of loss, the worst kind of duplicate and the longest
+	// stall.
+	WorstMetrics = "first"
+	allMetrics   = "all"
 )
 
 // Validate returns an error if q names a metric that cannot be explained.
 func (q Request) Validate() error {
-	_, err := q.subjects()
+	_, err := q.metricGroups()
 	return err
 }
 
-// subjects are groups of metrics: of each group the first that happened is explained.
-func (q Request) subjects() ([][]string, error) {
+// metricGroups parses q.Metrics into groups of metrics. In each group, only the first metric that
+// occurred is explained.
+func (q Request) metricGroups() ([][]string, error) {
 	switch q.Metrics {
 	case "":
 		return nil, nil
-	case First:
-		return [][]string{explain.Losses(), explain.Duplicates(), {explain.Stall}}, nil
+	case WorstMetrics:
+		return [][]string{explain.LossMetrics(), explain.DuplicateMetrics(), {explain.MetricStall}}, nil
 	}
 	var groups [][]string
-	for word := range strings.SplitSeq(q.Metrics, ",") {
-		switch word {
-		case all:
-			for _, metric := range explain.Subjects() {
+	for name := range strings.SplitSeq(q.Metrics, ",") {
+		switch name {
+		case allMetrics:
+			for _, metric := range explain.ExplainableMetrics() {
 				groups = append(groups, []string{metric})
 			}
 			continue
 		case "loss":
-			groups = append(groups, explain.Losses())
+			groups = append(groups, explain.LossMetrics())
 			continue
 		case "duplicate":
-			groups = append(groups, explain.Duplicates())
+			groups = append(groups, explain.DuplicateMetrics())
 			continue
 		case "requests":
-			groups = append(groups, explain.Unanswered())
+			groups = append(groups, explain.UnansweredMetrics())
 			continue
 		case "stall":
-			word = explain.Stall
+			name = explain.MetricStall
 		case "lag":
-			word = explain.Lag
-		case explain.Autoscaler:
-			continue // its decisions are in the result
+			name = explain.MetricLag
+		case explain.AutoscalerSubject:
+			continue // autoscaler decisions are explained separately, from the result
 		}
-		metric := word
-		if !slices.Contains(explain.Subjects(), metric) {
-			metric = "records." + word
+		metric := name
+		if !slices.Contains(explain.ExplainableMetrics(), metric) {
+			metric = "records." + name
 		}
-		if !slices.Contains(explain.Subjects(), metric) {
-			return nil, fmt.Errorf("--explain=%s: there are all, loss, duplicate, stall, lag, requests, autoscaler, and %s", word, strings.Join(explain.Subjects(), ", "))
+		if !slices.Contains(explain.ExplainableMetrics(), metric) {
+			return nil, fmt.Errorf("--explain=%s: there are all, loss, duplicate, stall, lag, requests, autoscaler, and %s", name, strings.Join(explain.ExplainableMetrics(), ", "))
 		}
 		groups = append(groups, []string{metric})
 	}
 	return groups, nil
 }
 
-// A subject is something that happened, and the replication to look into.
-type subject struct {
+// An occurrence is a metric to explain and the replication in which it occurred.
+type occurrence struct {
 	metric      string
-	replication int // from 0
+	replication int // counted from 0
 }
 
-// happened finds, of each group, the first metric that happened in any replication, or
-// in the one that was asked for.
-func (q Request) happened(set *result.Set) (found []subject, missing [][]string) {
-	groups, _ := q.subjects()
-	if q.Metrics == "" { // a trace alone: of what --explain would tell of
-		groups, _ = Request{Metrics: First}.subjects()
+// findOccurrences returns the first metric of each group that occurred in the requested
+// replication, or in any replication if none was requested. It also returns the groups in which no
+// metric occurred.
+func (q Request) findOccurrences(set *result.Set) (found []occurrence, missing [][]string) {
+	groups, _ := q.metricGroups()
+	if q.Metrics == "" { // a trace without --explain uses the default metrics of --explain
+		groups, _ = Request{Metrics: WorstMetrics}.metricGroups()
 	}
 	for _, group := range groups {
-		some := false
+		occurred := false
 		for _, metric := range group {
-			if n := explain.Where(set, metric, q.Run); n >= 0 {
-				found, some = append(found, subject{metric, n}), true
+			if n := explain.SelectRun(set, metric, q.Run); n >= 0 {
+				found, occurred = append(found, occurrence{metric, n}), true
 				break
 			}
 		}
-		if !some {
+		if !occurred {
 			missing = append(missing, group)
 		}
 	}
-	if c := set.Cause; c != nil && q.Metrics == First { // the summary's Why line comes first
-		if n := explain.Where(set, c.Metric, q.Run); n >= 0 {
-			found = slices.Insert(slices.DeleteFunc(found, func(x subject) bool { return x.metric == c.Metric }), 0, subject{c.Metric, n})
+	if c := set.Cause; c != nil && q.Metrics == WorstMetrics { // explain the summary's root cause first
+		if n := explain.SelectRun(set, c.Metric, q.Run); n >= 0 {
+			found = slices.Insert(slices.DeleteFunc(found, func(x occurrence) bool { return x.metric == c.Metric }), 0, occurrence{c.Metric, n})
 		}
 	}
 	return found, missing

@@ -15,144 +15,148 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Row is a setting in `kafkasim settings --json`.
+// A Row is one setting in the output of `kafkasim settings --json`.
 type Row struct {
-	Of      []string `json:"of"`
-	Name    string   `json:"name"`
-	Value   string   `json:"value"`
-	From    string   `json:"from"`
-	Default string   `json:"default_of"`
-	Matters bool     `json:"matters"`
-	Status  string   `json:"status"`
-	Reason  string   `json:"reason,omitempty"`
+	Paths          []string `json:"of"`
+	Name           string   `json:"name"`
+	Value          string   `json:"value"`
+	Source         string   `json:"from"`
+	DefaultOf      string   `json:"default_of"`
+	AffectsResults bool     `json:"matters"`
+	Status         string   `json:"status"`
+	Reason         string   `json:"reason,omitempty"`
 }
 
 // Rows returns the settings as one flat list.
-func Rows(all []scenario.SettingsOf) []Row {
+func Rows(all []scenario.SettingsGroup) []Row {
 	rows := []Row{}
-	for _, of := range all {
-		for _, e := range of.Settings {
-			rows = append(rows, Row{of.Paths, e.Name, e.Value, e.From, e.Default, e.Status != kafkaconfig.Harmless, e.Status.String(), e.Reason})
+	for _, owner := range all {
+		for _, e := range owner.Settings {
+			rows = append(rows, Row{owner.Paths, e.Name, e.Value, e.Source, e.DefaultOf, e.Status != kafkaconfig.Harmless, e.Status.String(), e.Reason})
 		}
 	}
 	return rows
 }
 
-// Select returns the settings whose name, or the start of whose path, is in wanted.
-func Select(all []scenario.SettingsOf, wanted []string) []scenario.SettingsOf {
-	var found []scenario.SettingsOf
-	for _, of := range all {
-		one := scenario.SettingsOf{Whose: of.Whose}
-		for _, path := range of.Paths {
-			settings := slices.DeleteFunc(slices.Clone(of.Settings), func(e scenario.InEffect) bool {
+// Select returns the settings for which wanted contains either the name or a prefix of the path.
+func Select(all []scenario.SettingsGroup, wanted []string) []scenario.SettingsGroup {
+	var found []scenario.SettingsGroup
+	for _, owner := range all {
+		selected := scenario.SettingsGroup{DefaultsOf: owner.DefaultsOf}
+		for _, path := range owner.Paths {
+			settings := slices.DeleteFunc(slices.Clone(owner.Settings), func(e scenario.EffectiveSetting) bool {
 				return !slices.ContainsFunc(wanted, func(w string) bool {
 					return w == e.Name || strings.HasPrefix(path+".config."+e.Name+".", w+".")
 				})
 			})
 			if len(settings) > 0 {
-				one.Paths, one.Settings = append(one.Paths, path), settings
+				selected.Paths, selected.Settings = append(selected.Paths, path), settings
 			}
 		}
-		if len(one.Paths) > 0 {
-			found = append(found, one)
+		if len(selected.Paths) > 0 {
+			found = append(found, selected)
 		}
 	}
 	return found
 }
 
-// Text formats the settings, one per line. If together is set, the defaults are listed once at the end.
-func Text(head string, all []scenario.SettingsOf, together bool, width int) []byte {
+// Text formats the settings, one per line. If groupDefaults is set, default values are listed once
+// at the end.
+func Text(heading string, all []scenario.SettingsGroup, groupDefaults bool, width int) []byte {
 	var out bytes.Buffer
-	render.Hang(&out, "", head, width)
+	render.WriteHangingIndent(&out, "", heading, width)
 	var kinds []string
 	defaults := make(map[string][]string)
-	for _, of := range all {
-		var rows []scenario.InEffect
-		for _, e := range of.Settings {
-			if !together || e.Default != of.Whose {
+	for _, owner := range all {
+		var rows []scenario.EffectiveSetting
+		for _, e := range owner.Settings {
+			if !groupDefaults || e.DefaultOf != owner.DefaultsOf {
 				rows = append(rows, e)
 				continue
 			}
-			kind, _, _ := strings.Cut(of.Paths[0], ".")
-			kind = of.Whose + "'s defaults: " + strings.TrimSuffix(kind, "s") + "s"
+			kind, _, _ := strings.Cut(owner.Paths[0], ".")
+			kind = owner.DefaultsOf + "'s defaults: " + strings.TrimSuffix(kind, "s") + "s"
 			if defaults[kind] == nil {
 				kinds = append(kinds, kind)
 			}
-			if said := e.Name + "=" + valueInWords(e.Value); !slices.Contains(defaults[kind], said) {
-				defaults[kind] = append(defaults[kind], said)
+			if assignment := e.Name + "=" + formatValue(e.Value); !slices.Contains(defaults[kind], assignment) {
+				defaults[kind] = append(defaults[kind], assignment)
 			}
 		}
 		out.WriteByte('\n')
-		render.Hang(&out, "", pathsInWords(of.Paths), width)
-		settingRows(&out, rows, width)
+		render.WriteHangingIndent(&out, "", formatPaths(owner.Paths), width)
+		writeSettingRows(&out, rows, width)
 		if len(rows) == 0 {
-			out.WriteString("  " + of.Whose + "'s defaults\n")
+			out.WriteString("  " + owner.DefaultsOf + "'s defaults\n")
 		}
 	}
 	for _, kind := range kinds {
 		out.WriteString("\n" + kind + "\n")
-		render.Hang(&out, "  ", strings.Join(defaults[kind], ", "), width)
+		render.WriteHangingIndent(&out, "  ", strings.Join(defaults[kind], ", "), width)
 	}
 	return out.Bytes()
 }
 
-// settingRows are columns, which longer names and values leave.
-func settingRows(out *bytes.Buffer, rows []scenario.InEffect, width int) {
-	const mostName, mostValue = 38, 18
-	name, value := 0, 0
+// writeSettingRows writes settings in aligned columns. Unusually long names and values overflow
+// their column instead of widening it.
+func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width int) {
+	const maxNameWidth, maxValueWidth = 38, 18
+	nameWidth, valueWidth := 0, 0
 	for _, e := range rows {
-		if n := len(e.Name); n <= mostName {
-			name = max(name, n)
+		if n := len(e.Name); n <= maxNameWidth {
+			nameWidth = max(nameWidth, n)
 		}
-		if n := len([]rune(valueInWords(e.Value))); n <= mostValue {
-			value = max(value, n)
+		if n := len([]rune(formatValue(e.Value))); n <= maxValueWidth {
+			valueWidth = max(valueWidth, n)
 		}
 	}
 	for i, e := range rows {
-		render.Hang(out, fmt.Sprintf("  %-*s  %-*s  ", name, e.Name, value, valueInWords(e.Value)), originInWords(e), width)
+		render.WriteHangingIndent(out, fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.Name, valueWidth, formatValue(e.Value)), describeOrigin(e), width)
 		if e.Reason != "" && (i+1 == len(rows) || rows[i+1].Reason != e.Reason) { // rows with the same reason are adjacent
-			render.Hang(out, "      ", e.Reason+".", width)
+			render.WriteHangingIndent(out, "      ", e.Reason+".", width)
 		}
 	}
 }
 
-// originInWords says where a setting comes from.
-func originInWords(e scenario.InEffect) string {
-	words := cmp.Or(e.From, "follows from other settings")
-	if e.Default != "" {
-		words = "default of " + e.Default
+// describeOrigin describes where a setting's value comes from and whether it is modelled.
+func describeOrigin(e scenario.EffectiveSetting) string {
+	text := cmp.Or(e.Source, "follows from other settings")
+	if e.DefaultOf != "" {
+		text = "default of " + e.DefaultOf
 	}
 	switch e.Status {
 	case kafkaconfig.Modelled:
 	case kafkaconfig.InvalidValue:
-		words += ", invalid"
+		text += ", invalid"
 	case kafkaconfig.NotModelled:
-		words += ", not modelled"
+		text += ", not modelled"
 	case kafkaconfig.AssumedValue:
-		words += ", as assumed"
+		text += ", as assumed"
 	case kafkaconfig.Harmless:
-		words += ", no effect"
+		text += ", no effect"
 	}
-	return words
+	return text
 }
 
-// valueInWords shortens what nobody reads in a column.
-func valueInWords(value string) string {
-	const most = 24
+// formatValue formats a setting's value for a table column. It truncates long values and shows the
+// maximum int64 as "unlimited".
+func formatValue(value string) string {
+	const maxRunes = 24
 	if value == strconv.Itoa(math.MaxInt64) {
 		return "unlimited"
 	}
-	if runes := []rune(value); len(runes) > most {
-		return string(runes[:most]) + "…"
+	if runes := []rune(value); len(runes) > maxRunes {
+		return string(runes[:maxRunes]) + "…"
 	}
 	return value
 }
 
-// pathsInWords names the first of many that are alike.
-func pathsInWords(paths []string) string {
-	const most = 5
-	if len(paths) > most+1 {
-		return strings.Join(paths[:most], ", ") + fmt.Sprintf(" and %d more", len(paths)-most)
+// formatPaths joins paths with commas. It shortens a long list to the first five paths and a count
+// of the rest.
+func formatPaths(paths []string) string {
+	const maxPaths = 5
+	if len(paths) > maxPaths+1 {
+		return strings.Join(paths[:maxPaths], ", ") + fmt.Sprintf(" and %d more", len(paths)-maxPaths)
 	}
 	return strings.Join(paths, ", ")
 }

@@ -7,56 +7,57 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// cluster draws the lives of the servers: what keeps each from its work, and what the
-// controllers think of it.
-func (t *tracer) cluster() {
+// drawCluster draws the lifecycle of each broker and controller, along with fencing, registration
+// changes, log truncation, retention and role changes.
+func (t *tracer) drawCluster() {
 	for node := range t.ProducerNode(0) {
-		t.life(node)
+		t.drawLifecycle(node)
 	}
 	for i := range t.Fencings {
 		f := &t.Fencings[i]
-		t.instant(t.process(f.Broker), lifeThread, f.At, "found silent", "fencing", arg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.Beat.Seconds())})
+		t.addInstant(t.serverPID(f.Broker), lifecycleThread, f.At, "found silent", "fencing", arg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds())})
 	}
-	for i := range t.Brokers {
-		b := &t.Brokers[i]
+	for i := range t.BrokerChanges {
+		b := &t.BrokerChanges[i]
 		name := ""
-		switch b.What {
+		switch b.Kind {
 		case eventlog.Registered:
 			name = "registered"
 		case eventlog.Fenced:
 			name = "fenced"
 		case eventlog.Unfenced:
 			name = "unfenced"
-		case eventlog.InShutdown:
+		case eventlog.InControlledShutdown:
 			name = "controlled shutdown"
 		}
-		t.instant(t.process(b.Broker), lifeThread, b.At, name, "fencing")
+		t.addInstant(t.serverPID(b.Broker), lifecycleThread, b.At, name, "fencing")
 	}
-	for i := range t.Cuts {
-		c := &t.Cuts[i]
-		name := map[eventlog.CutKind]string{eventlog.Truncated: "truncated", eventlog.Unsynced: "unsynced bytes lost", eventlog.Wiped: "disks lost"}[c.Why]
-		t.instant(t.process(c.Broker), partition(c.Partition), c.At, name, "log", arg{name: "from offset", value: c.From}, arg{name: "records", value: c.To - c.From})
+	for i := range t.Truncations {
+		c := &t.Truncations[i]
+		name := map[eventlog.TruncationReason]string{eventlog.DivergedFromLeader: "truncated", eventlog.UnsyncedDataLost: "unsynced bytes lost", eventlog.DisksLost: "disks lost"}[c.Reason]
+		t.addInstant(t.serverPID(c.Broker), partitionThread(c.Partition), c.At, name, "log", arg{name: "from offset", value: c.From}, arg{name: "records", value: c.To - c.From})
 	}
-	for i := range t.Removals {
-		r := &t.Removals[i]
-		t.instant(t.process(r.Broker), partition(r.Partition), r.At, "deleted by retention", "log", arg{name: "from offset", value: r.From}, arg{name: "records", value: r.To - r.From})
+	for i := range t.RetentionDeletions {
+		r := &t.RetentionDeletions[i]
+		t.addInstant(t.serverPID(r.Broker), partitionThread(r.Partition), r.At, "deleted by retention", "log", arg{name: "from offset", value: r.From}, arg{name: "records", value: r.To - r.From})
 	}
-	for i := range t.Roles {
-		r := &t.Roles[i]
+	for i := range t.RoleChanges {
+		r := &t.RoleChanges[i]
 		name := "follows"
-		if r.Leads {
+		if r.IsLeader {
 			name = "leads"
 		}
-		t.instant(t.process(r.Broker), partition(r.Partition), r.At, name, "log", arg{name: "leader epoch", value: int64(r.Epoch)}, arg{name: "log end", value: r.End})
+		t.addInstant(t.serverPID(r.Broker), partitionThread(r.Partition), r.At, name, "log", arg{name: "leader epoch", value: int64(r.Epoch)}, arg{name: "log end", value: r.LogEndOffset})
 	}
 }
 
-// lifeName is what a process is from a change of its life on; "" is at work.
-func lifeName(what eventlog.LifeKind) string {
-	switch what {
-	case eventlog.Died:
+// processStateName returns the name of the state that a process enters with a lifecycle event, or
+// "" for normal operation.
+func processStateName(kind eventlog.ProcessEventKind) string {
+	switch kind {
+	case eventlog.Killed:
 		return "down (killed)"
-	case eventlog.MachineDied:
+	case eventlog.MachineLost:
 		return "down (machine lost)"
 	case eventlog.Stopping:
 		return "stopping"
@@ -64,136 +65,138 @@ func lifeName(what eventlog.LifeKind) string {
 		return "down (stopped)"
 	case eventlog.Started:
 		return "starting"
-	case eventlog.Froze:
+	case eventlog.Paused:
 		return "paused"
-	case eventlog.Serves, eventlog.Resumed:
+	case eventlog.Serving, eventlog.Resumed:
 	}
 	return ""
 }
 
-// life draws, on its own thread, when a process was not at work, and why.
-func (t *tracer) life(node int32) {
-	pid, since, is := t.process(node), time.Duration(0), ""
-	until := func(at time.Duration) {
-		if is != "" {
-			t.span(pid, lifeThread, since, at, is, "life")
+// drawLifecycle draws the periods in which a server was not operating normally, and the reasons, on
+// its lifecycle thread.
+func (t *tracer) drawLifecycle(node int32) {
+	pid, since, state := t.serverPID(node), time.Duration(0), ""
+	endState := func(at time.Duration) {
+		if state != "" {
+			t.addSlice(pid, lifecycleThread, since, at, state, "life")
 		}
 	}
-	for i := range t.Lives {
-		l := &t.Lives[i]
+	for i := range t.ProcessEvents {
+		l := &t.ProcessEvents[i]
 		if l.Node != node {
 			continue
 		}
-		until(l.At)
-		since, is = l.At, lifeName(l.What)
-		if l.What == eventlog.Started && node >= t.BrokerCount {
-			is = "" // a controller is there at once
+		endState(l.At)
+		since, state = l.At, processStateName(l.Kind)
+		if l.Kind == eventlog.Started && node >= t.BrokerCount {
+			state = "" // a controller has no startup phase
 		}
 	}
-	until(t.End)
+	endState(t.End)
 }
 
-// metadata draws each partition's leader and ISR on a thread of its own, and who is the
-// active controller.
-func (t *tracer) metadata() {
+// drawMetadata draws each partition's leader and ISR on a separate thread, and the active
+// controller on another.
+func (t *tracer) drawMetadata() {
 	pid := t.pids.metadata
-	changes := make([][]*eventlog.Registration, len(t.Partitions))
-	for i := range t.Elections {
-		e := &t.Elections[i]
+	changes := make([][]*eventlog.PartitionChange, len(t.Partitions))
+	for i := range t.PartitionChanges {
+		e := &t.PartitionChanges[i]
 		changes[e.Partition] = append(changes[e.Partition], e)
 	}
 	for p := range t.Partitions {
-		state, since := t.Partitions[p].Start, time.Duration(0)
+		state, since := t.Partitions[p].InitialState, time.Duration(0)
 		for _, e := range changes[p] {
-			t.span(pid, partition(int32(p)), since, e.At, t.stateName(int32(p), &state), "metadata")
-			t.changed(int32(p), e)
+			t.addSlice(pid, partitionThread(int32(p)), since, e.At, t.describePartitionState(int32(p), &state), "metadata")
+			t.drawPartitionChange(int32(p), e)
 			state, since = e.After, e.At
 		}
-		t.span(pid, partition(int32(p)), since, t.End, t.stateName(int32(p), &state), "metadata")
+		t.addSlice(pid, partitionThread(int32(p)), since, t.End, t.describePartitionState(int32(p), &state), "metadata")
 	}
-	for i := range t.Controllers {
-		c := &t.Controllers[i]
+	for i := range t.ControllerChanges {
+		c := &t.ControllerChanges[i]
 		to, name := t.End, "no active controller"
-		if i+1 < len(t.Controllers) {
-			to = t.Controllers[i+1].At
+		if i+1 < len(t.ControllerChanges) {
+			to = t.ControllerChanges[i+1].At
 		}
-		if c.Node != eventlog.Nobody {
+		if c.Node != eventlog.None {
 			name = t.NodeName(c.Node) + " is active"
 		}
-		t.span(pid, lifeThread, c.At, to, name, "metadata")
+		t.addSlice(pid, lifecycleThread, c.At, to, name, "metadata")
 	}
 }
 
-// stateName is what the controller says of a partition.
-func (t *tracer) stateName(p int32, s *eventlog.State) string {
+// describePartitionState formats a partition's leader, ISR and ELR.
+func (t *tracer) describePartitionState(p int32, s *eventlog.PartitionState) string {
 	leader := "no leader"
-	if s.Leader != eventlog.Nobody {
+	if s.Leader != eventlog.None {
 		leader = fmt.Sprintf("leader %d", s.Leader+1)
 	}
-	name := leader + ", ISR " + t.Partitions[p].Brokers(s.ISR)
+	name := leader + ", ISR " + t.Partitions[p].FormatBrokers(s.ISR)
 	if s.ELR != 0 {
-		name += ", ELR " + t.Partitions[p].Brokers(s.ELR)
+		name += ", ELR " + t.Partitions[p].FormatBrokers(s.ELR)
 	}
 	return name
 }
 
-// changed marks an election, or a change of the ISR.
-func (t *tracer) changed(p int32, e *eventlog.Registration) {
+// drawPartitionChange adds instant events for a leader election and for ISR changes.
+func (t *tracer) drawPartitionChange(p int32, e *eventlog.PartitionChange) {
 	mark := func(name, category string) {
-		t.instant(t.pids.metadata, partition(p), e.At, name, category, arg{name: "leader epoch", value: int64(e.After.Epoch)}, arg{name: "ISR", text: t.Partitions[p].Brokers(e.After.ISR)})
+		t.addInstant(t.pids.metadata, partitionThread(p), e.At, name, category, arg{name: "leader epoch", value: int64(e.After.Epoch)}, arg{name: "ISR", text: t.Partitions[p].FormatBrokers(e.After.ISR)})
 	}
 	switch e.Kind {
-	case eventlog.Clean:
+	case eventlog.CleanElection:
 		mark(fmt.Sprintf("clean election of broker %d", e.After.Leader+1), "election")
-	case eventlog.Preferred:
+	case eventlog.PreferredElection:
 		mark(fmt.Sprintf("preferred election of broker %d", e.After.Leader+1), "election")
-	case eventlog.Unclean:
+	case eventlog.UncleanElection:
 		mark(fmt.Sprintf("unclean election of broker %d", e.After.Leader+1), "election")
 	case eventlog.LastKnownLeader:
 		mark(fmt.Sprintf("election of the last known leader, broker %d", e.After.Leader+1), "election")
 	case eventlog.NoElection:
 	}
 	if out := e.Before.ISR &^ e.After.ISR; out != 0 {
-		mark("ISR loses "+t.Partitions[p].Brokers(out), "isr")
+		mark("ISR loses "+t.Partitions[p].FormatBrokers(out), "isr")
 	}
 	if in := e.After.ISR &^ e.Before.ISR; in != 0 {
-		mark("ISR gets "+t.Partitions[p].Brokers(in), "isr")
+		mark("ISR gets "+t.Partitions[p].FormatBrokers(in), "isr")
 	}
 }
 
-// faults draws each of the scenario's faults on a thread of its own.
-func (t *tracer) faults() {
+// drawFaults draws each of the scenario's faults on a separate thread.
+func (t *tracer) drawFaults() {
 	for index := range t.Spec.Faults {
-		t.fault(int32(index))
+		t.drawFault(int32(index))
 	}
 }
 
-// fault draws one: where it hits, and from its first hit to the end of its last.
-func (t *tracer) fault(index int32) {
+// drawFault draws an instant event for each node that a fault hits, and a slice for each period in
+// which the fault is active on any node.
+func (t *tracer) drawFault(index int32) {
 	since, open := time.Duration(0), 0
 	name, pid, tid := t.Spec.Faults[index].Kind.String(), t.pids.faults, index+1
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		switch {
 		case f.Index != index:
-		case f.Begin:
+		case f.IsStart:
 			if open == 0 {
 				since = f.At
 			}
 			open++
 			where := "links"
-			if f.Node != eventlog.Nobody {
+			if f.Node != eventlog.None {
 				where = t.NodeName(f.Node)
 			}
-			t.instant(pid, tid, f.At, name, "fault", arg{name: "at", text: where})
+			t.addInstant(pid, tid, f.At, name, "fault", arg{name: "at", text: where})
 		default:
 			open--
 			if open == 0 {
-				t.span(pid, tid, since, f.At, name, "fault")
+				t.addSlice(pid, tid, since, f.At, name, "fault")
 			}
 		}
 	}
 	if open > 0 {
-		t.span(pid, tid, since, t.End, name, "fault")
+		t.addSlice(pid, tid, since, t.End, name, "fault")
 	}
 }

@@ -10,19 +10,19 @@ import (
 	"time"
 )
 
-// write writes the events, and before them the names of all processes and threads.
-func (t *tracer) write(to io.Writer) error {
-	w := bufio.NewWriterSize(to, 1<<16)
-	// What a bufio.Writer meets is told by its Flush.
-	_, _ = w.WriteString(`{"displayTimeUnit":"ms","otherData":{"scenario":` + quoted(t.Spec.Name) +
-		`,"spec_sha256":` + quoted(t.Spec.SHA256) + `,"seed":"` + strconv.FormatUint(t.Spec.Seed, 10) +
+// writeJSON writes the names of all processes and threads, followed by the events.
+func (t *tracer) writeJSON(out io.Writer) error {
+	w := bufio.NewWriterSize(out, 1<<16)
+	// Write errors can be ignored here because bufio.Writer returns the first one from Flush.
+	_, _ = w.WriteString(`{"displayTimeUnit":"ms","otherData":{"scenario":` + quoteJSON(t.Spec.Name) +
+		`,"spec_sha256":` + quoteJSON(t.Spec.SHA256) + `,"seed":"` + strconv.FormatUint(t.Spec.Seed, 10) +
 		`","replication":"` + strconv.Itoa(t.Replication+1) + `"},"traceEvents":[`)
-	line := t.names(nil)
+	line := t.appendNameEvents(nil)
 	for i := range t.events {
 		if len(line) > 0 || i > 0 {
 			line = append(line, ',', '\n')
 		}
-		line = t.events[i].append(line)
+		line = t.events[i].appendJSON(line)
 		_, _ = w.Write(line)
 		line = line[:0]
 	}
@@ -31,17 +31,17 @@ func (t *tracer) write(to io.Writer) error {
 	return w.Flush()
 }
 
-// quoted is a string in JSON.
-func quoted(s string) string {
+// quoteJSON returns s as a JSON string literal.
+func quoteJSON(s string) string {
 	text, err := json.Marshal(s)
 	if err != nil {
-		panic("trace: " + err.Error()) // a string has no value that JSON cannot hold
+		panic("trace: " + err.Error()) // unreachable: marshaling a string cannot fail
 	}
 	return string(text)
 }
 
-// append appends an event.
-func (e *event) append(line []byte) []byte {
+// appendJSON appends the JSON encoding of the event to line.
+func (e *event) appendJSON(line []byte) []byte {
 	line = append(line, `{"ph":"`...)
 	line = append(line, e.phase)
 	line = append(line, `","ts":`...)
@@ -51,13 +51,13 @@ func (e *event) append(line []byte) []byte {
 	line = append(line, `,"tid":`...)
 	line = strconv.AppendInt(line, int64(e.tid), 10)
 	line = append(line, `,"cat":`...)
-	line = append(line, quoted(e.category)...)
+	line = append(line, quoteJSON(e.category)...)
 	line = append(line, `,"name":`...)
-	line = append(line, quoted(e.name)...)
+	line = append(line, quoteJSON(e.name)...)
 	switch e.phase {
 	case 'X':
 		line = append(line, `,"dur":`...)
-		line = appendMicros(line, e.length)
+		line = appendMicros(line, e.duration)
 	case 'i':
 		line = append(line, `,"s":"t"`...)
 	case 's', 'f', 'b', 'e':
@@ -73,23 +73,23 @@ func (e *event) append(line []byte) []byte {
 			if i > 0 {
 				line = append(line, ',')
 			}
-			line = e.args[i].append(line)
+			line = e.args[i].appendJSON(line)
 		}
 		line = append(line, '}')
 	}
 	return append(line, '}')
 }
 
-func (a *arg) append(line []byte) []byte {
-	line = append(line, quoted(a.name)...)
+func (a *arg) appendJSON(line []byte) []byte {
+	line = append(line, quoteJSON(a.name)...)
 	line = append(line, ':')
 	if a.text != "" {
-		return append(line, quoted(a.text)...)
+		return append(line, quoteJSON(a.text)...)
 	}
 	return strconv.AppendInt(line, a.value, 10)
 }
 
-// appendMicros writes a time in microseconds, its nanoseconds as decimals.
+// appendMicros appends a duration in microseconds, with nanoseconds as decimals.
 func appendMicros(line []byte, d time.Duration) []byte {
 	line = strconv.AppendInt(line, int64(d/time.Microsecond), 10)
 	if ns := int64(d % time.Microsecond); ns != 0 {
@@ -98,9 +98,8 @@ func appendMicros(line []byte, d time.Duration) []byte {
 	return line
 }
 
-// names writes the metadata events that name processes and threads, for those that
-// have events.
-func (t *tracer) names(line []byte) []byte {
+// appendNameEvents appends the metadata events that name each process and thread that has events.
+func (t *tracer) appendNameEvents(line []byte) []byte {
 	type thread struct{ pid, tid int32 }
 	var used []thread
 	seen := map[thread]bool{}
@@ -126,17 +125,17 @@ func (t *tracer) names(line []byte) []byte {
 		if k.pid != last {
 			last = k.pid
 			comma()
-			line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":0,"name":"process_name","args":{"name":%s}}`, k.pid, quoted(t.processName(k.pid)))
+			line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":0,"name":"process_name","args":{"name":%s}}`, k.pid, quoteJSON(t.processName(k.pid)))
 			comma()
 			line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":0,"name":"process_sort_index","args":{"sort_index":%d}}`, k.pid, k.pid)
 		}
 		comma()
-		line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":%d,"name":"thread_name","args":{"name":%s}}`, k.pid, k.tid, quoted(t.threadName(k.pid, k.tid)))
+		line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":%d,"name":"thread_name","args":{"name":%s}}`, k.pid, k.tid, quoteJSON(t.threadName(k.pid, k.tid)))
 	}
 	return line
 }
 
-// processName names a process.
+// processName returns the display name of a trace process.
 func (t *tracer) processName(pid int32) string {
 	switch {
 	case pid < t.pids.metadata:
@@ -152,26 +151,26 @@ func (t *tracer) processName(pid int32) string {
 	}
 }
 
-// threadName names a thread of a process.
+// threadName returns the display name of a thread in a trace process.
 func (t *tracer) threadName(pid, tid int32) string {
 	switch {
 	case pid == t.pids.faults:
 		f := &t.Spec.Faults[tid-1]
 		return fmt.Sprintf("fault %d: %s", tid, f.Kind)
 	case pid >= t.pids.group:
-		if tid == lifeThread {
+		if tid == lifecycleThread {
 			return "coordinator"
 		}
-		member := fmt.Sprintf("member %d", (tid-firstPartition)/memberThreads+1)
-		if (tid-firstPartition)%memberThreads == fetchThread {
+		member := fmt.Sprintf("member %d", (tid-firstPartitionThread)/threadsPerMember+1)
+		if (tid-firstPartitionThread)%threadsPerMember == fetchThread {
 			return member + ": client"
 		}
 		return member + ": application"
-	case tid == lifeThread && pid == t.pids.metadata:
+	case tid == lifecycleThread && pid == t.pids.metadata:
 		return "controllers"
-	case tid == lifeThread:
+	case tid == lifecycleThread:
 		return "process"
 	default:
-		return t.Partitions[tid-firstPartition].Name
+		return t.Partitions[tid-firstPartitionThread].Name
 	}
 }

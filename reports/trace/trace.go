@@ -1,12 +1,11 @@
-// Package trace writes what happened in one replication as a Chrome trace, the JSON
-// that Perfetto (ui.perfetto.dev) and chrome://tracing load: brokers are processes and
-// their partitions threads; the metadata, the scenario's faults, each producer and each
-// group are processes of their own; produce, fetch and replicate are flows from one to
-// the other.
+// Package trace writes the events of one replication as a Chrome trace, the JSON format that
+// Perfetto (ui.perfetto.dev) and chrome://tracing load. Each broker is a process with one thread
+// per partition. The cluster metadata, the scenario's faults, each producer and each consumer group
+// are separate processes. Produce, fetch and replication requests are drawn as flows between them.
 //
-// The format is "Trace Event Format" (Google, 2016), its JSON object form. Times are
-// microseconds since the scenario's time 0, with the nanoseconds as decimals; what came
-// before is left out, except for how things stood.
+// The format is the JSON object form of the "Trace Event Format" (Google, 2016). Times are in
+// microseconds since the scenario's time 0, with nanoseconds as decimals. Earlier events are
+// omitted, but states that still hold at time 0 are shown.
 package trace
 
 import (
@@ -20,142 +19,145 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// Most is how many events a trace may have: some 300 MB, which a browser still loads.
-const Most = 2_000_000
+// MaxEvents is the maximum number of events in a trace. That is about 300 MB, which a browser can
+// still load.
+const MaxEvents = 2_000_000
 
-// A TooLargeError says that a trace would have more events than it may.
-type TooLargeError struct{ Events, Most int }
+// A TooLargeError reports that a trace would exceed the limit on the number of events.
+type TooLargeError struct{ Events, Limit int }
 
-// Error says what would be a smaller one.
+// Error describes the problem and suggests how to get a smaller trace.
 func (e *TooLargeError) Error() string {
 	return fmt.Sprintf("the trace would have %s events, and more than %s no browser loads; make the run smaller, as in --set duration=20s, or lower its rates",
-		result.Number(float64(e.Events)), result.Number(float64(e.Most)))
+		result.FormatNumber(float64(e.Events)), result.FormatNumber(float64(e.Limit)))
 }
 
-// An event is one event of the trace.
+// An event is one event in the Trace Event Format.
 type event struct {
 	at       time.Duration
-	length   time.Duration // of a slice
+	duration time.Duration // used by slices only
 	phase    byte          // 'X' slice, 'i' instant, 's' and 'f' ends of a flow, 'b' and 'e' ends of an asynchronous span
 	pid, tid int32
-	id       int64 // of a flow or an asynchronous span
+	id       int64 // identifies a flow or an asynchronous span
 	name     string
 	category string
 	args     []arg
 }
 
-// An arg is a value shown with an event.
+// An arg is a named value that the viewer shows with an event.
 type arg struct {
 	name  string
-	text  string // a word, if it is not empty
+	text  string // shown instead of value if not empty
 	value int64
 }
 
-// slice is the length at which an event that takes no time of its own is drawn: flows
-// begin and end in slices.
-const slice = time.Microsecond
+// minSliceDuration is the duration with which an instantaneous event is drawn, because a flow must
+// start and end in a slice.
+const minSliceDuration = time.Microsecond
 
-// A tracer makes the events of a story.
+// A tracer converts an event log to trace events.
 type tracer struct {
-	*eventlog.Story
-	events []event
-	pids   pids
-	flows  int64
+	*eventlog.Log
+	events     []event
+	pids       pidLayout
+	lastFlowID int64
 }
 
-// pids are the first process ids of each kind.
-type pids struct{ broker, controller, metadata, faults, producer, group int32 }
+// pidLayout holds the first trace process ID for each kind of process.
+type pidLayout struct{ broker, controller, metadata, faults, producer, group int32 }
 
-// Write writes the trace of a story and says how many events it has. It writes nothing
-// and returns a *TooLargeError where there are more than Most.
-func Write(to io.Writer, s *eventlog.Story) (events int, err error) { return write(to, s, Most) }
+// Write writes the trace of an event log and returns the number of trace events. If there are more
+// than MaxEvents, it writes nothing and returns a *TooLargeError.
+func Write(w io.Writer, s *eventlog.Log) (events int, err error) {
+	return writeWithLimit(w, s, MaxEvents)
+}
 
-// write is Write with a limit.
-func write(to io.Writer, s *eventlog.Story, most int) (events int, err error) {
-	t := &tracer{Story: s}
-	t.number()
-	t.cluster()
-	t.metadata()
-	t.faults()
-	t.producers()
-	t.replication()
-	t.groups()
-	if n := len(t.events); n > most {
-		return n, &TooLargeError{n, most}
+// writeWithLimit is like Write but takes the maximum number of events as a parameter.
+func writeWithLimit(w io.Writer, s *eventlog.Log, limit int) (events int, err error) {
+	t := &tracer{Log: s}
+	t.assignPIDs()
+	t.drawCluster()
+	t.drawMetadata()
+	t.drawFaults()
+	t.drawProducers()
+	t.drawReplication()
+	t.drawGroups()
+	if n := len(t.events); n > limit {
+		return n, &TooLargeError{n, limit}
 	}
-	t.tidy()
-	return len(t.events), t.write(to)
+	t.sortAndTrim()
+	return len(t.events), t.writeJSON(w)
 }
 
-// number gives each process its id; 0 is left out, for some viewers hide it.
-func (t *tracer) number() {
+// assignPIDs assigns the trace process IDs. They start at 1 because some viewers hide process 0.
+func (t *tracer) assignPIDs() {
 	next := int32(1)
-	take := func(n int) int32 {
+	allocate := func(n int) int32 {
 		first := next
 		next += int32(n)
 		return first
 	}
-	t.pids.broker = take(int(t.BrokerCount))
-	t.pids.controller = take(int(t.ControllerCount))
-	t.pids.metadata = take(1)
-	t.pids.faults = take(1)
-	t.pids.producer = take(len(t.Producers))
-	t.pids.group = take(len(t.Spec.Groups))
+	t.pids.broker = allocate(int(t.BrokerCount))
+	t.pids.controller = allocate(int(t.ControllerCount))
+	t.pids.metadata = allocate(1)
+	t.pids.faults = allocate(1)
+	t.pids.producer = allocate(len(t.Producers))
+	t.pids.group = allocate(len(t.Spec.Groups))
 }
 
-// Threads of a process beside those of the partitions, which are numbered from
-// firstPartition.
+// Thread IDs within a trace process. The threads of partitions are numbered from
+// firstPartitionThread.
 const (
-	lifeThread     = 1
-	firstPartition = 2
+	lifecycleThread      = 1
+	firstPartitionThread = 2
 )
 
-// partition is the thread of a partition.
-func partition(p int32) int32 { return firstPartition + p }
+// partitionThread returns the trace thread ID of partition p.
+func partitionThread(p int32) int32 { return firstPartitionThread + p }
 
-// process is the process of a server.
-func (t *tracer) process(node int32) int32 { return t.pids.broker + node }
+// serverPID returns the trace process ID of a broker or controller.
+func (t *tracer) serverPID(node int32) int32 { return t.pids.broker + node }
 
 func (t *tracer) add(e event) {
 	if e.at < 0 {
-		if e.phase != 'X' || e.at+e.length <= 0 {
+		if e.phase != 'X' || e.at+e.duration <= 0 {
 			return
 		}
-		e.length += e.at
+		e.duration += e.at
 		e.at = 0
 	}
 	t.events = append(t.events, e)
 }
 
-// span adds what lasts from one instant to another.
-func (t *tracer) span(pid, tid int32, from, to time.Duration, name, category string, args ...arg) {
-	t.add(event{at: from, length: to - from, phase: 'X', pid: pid, tid: tid, name: name, category: category, args: args})
+// addSlice adds an event that lasts from one time to another.
+func (t *tracer) addSlice(pid, tid int32, from, to time.Duration, name, category string, args ...arg) {
+	t.add(event{at: from, duration: to - from, phase: 'X', pid: pid, tid: tid, name: name, category: category, args: args})
 }
 
-// instant adds what has no length.
-func (t *tracer) instant(pid, tid int32, at time.Duration, name, category string, args ...arg) {
+// addInstant adds an event without a duration.
+func (t *tracer) addInstant(pid, tid int32, at time.Duration, name, category string, args ...arg) {
 	t.add(event{at: at, phase: 'i', pid: pid, tid: tid, name: name, category: category, args: args})
 }
 
-// A place is a slice that a flow can begin or end in.
-type place struct {
+// A flowEndpoint identifies the slice in which a flow starts or ends.
+type flowEndpoint struct {
 	at       time.Duration
 	pid, tid int32
 }
 
-// flow adds an arrow between two slices.
-func (t *tracer) flow(from, to place, name string) {
+// addFlow adds an arrow between two slices.
+func (t *tracer) addFlow(from, to flowEndpoint, name string) {
 	if from.at < 0 {
 		return
 	}
-	t.flows++
-	t.add(event{at: from.at, phase: 's', pid: from.pid, tid: from.tid, id: t.flows, name: name, category: name})
-	t.add(event{at: to.at, phase: 'f', pid: to.pid, tid: to.tid, id: t.flows, name: name, category: name})
+	t.lastFlowID++
+	t.add(event{at: from.at, phase: 's', pid: from.pid, tid: from.tid, id: t.lastFlowID, name: name, category: name})
+	t.add(event{at: to.at, phase: 'f', pid: to.pid, tid: to.tid, id: t.lastFlowID, name: name, category: name})
 }
 
-// tidy puts the events in order of time. Slices of one thread follow each other: one
-// that is drawn longer than it is ends where the next one begins.
-func (t *tracer) tidy() {
+// sortAndTrim sorts the events by time and shortens any slice that overlaps the next slice on the
+// same thread. Overlaps arise when a slice is drawn longer than it really lasted.
+func (t *tracer) sortAndTrim() {
 	slices.SortStableFunc(t.events, func(a, b event) int {
 		return cmp.Compare(a.at, b.at)
 	})
@@ -167,9 +169,9 @@ func (t *tracer) tidy() {
 			continue
 		}
 		key := thread{e.pid, e.tid}
-		if k, some := last[key]; some {
-			if before := &t.events[k]; before.at+before.length > e.at {
-				before.length = e.at - before.at
+		if k, ok := last[key]; ok {
+			if previous := &t.events[k]; previous.at+previous.duration > e.at {
+				previous.duration = e.at - previous.at
 			}
 		}
 		last[key] = i

@@ -15,8 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A traced is an event as a viewer reads it.
-type traced struct {
+// A decodedEvent is a trace event as a viewer parses it.
+type decodedEvent struct {
 	Phase    string         `json:"ph"`
 	At       *float64       `json:"ts"`
 	Length   float64        `json:"dur"`
@@ -29,8 +29,8 @@ type traced struct {
 	Args     map[string]any `json:"args"`
 }
 
-// follow tells the first replication of an embedded scenario.
-func follow(t *testing.T, name string, sets ...string) *eventlog.Story {
+// recordScenario runs the first replication of a built-in scenario and returns its event log.
+func recordScenario(t *testing.T, name string, sets ...string) *eventlog.Log {
 	t.Helper()
 	e, found := scenarios.ByName(name)
 	if !found {
@@ -48,15 +48,15 @@ func follow(t *testing.T, name string, sets ...string) *eventlog.Story {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	told, _, err := models.Follow(t.Context(), spec, models.Options{}, 0)
+	log, _, err := models.RecordEvents(t.Context(), spec, models.Options{}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return told
+	return log
 }
 
-// load is the trace of a story as a viewer reads it.
-func load(t *testing.T, s *eventlog.Story) []traced {
+// writeAndDecode writes the trace of an event log and parses it as a viewer would.
+func writeAndDecode(t *testing.T, s *eventlog.Log) []decodedEvent {
 	t.Helper()
 	var text bytes.Buffer
 	n, err := Write(&text, s)
@@ -64,7 +64,7 @@ func load(t *testing.T, s *eventlog.Story) []traced {
 		t.Fatal(err)
 	}
 	var file struct {
-		TraceEvents []traced `json:"traceEvents"`
+		TraceEvents []decodedEvent `json:"traceEvents"`
 	}
 	if err := json.Unmarshal(text.Bytes(), &file); err != nil {
 		t.Fatalf("no JSON: %v", err)
@@ -82,16 +82,16 @@ func load(t *testing.T, s *eventlog.Story) []traced {
 	return file.TraceEvents
 }
 
-// TestATraceLoads: what a viewer needs holds in the traces of scenarios with every kind
-// of fault and client: processes and threads have names, times never fall, slices of a
-// thread do not overlap, each flow has one start and one end later on, both of them in
-// slices, and asynchronous spans end.
-func TestATraceLoads(t *testing.T) {
-	effort.Slow(t)
-	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "combined-leader-kill", "leader-pause-15s"}[:effort.Choose(0, 3, 5)] {
+// TestTraceIsWellFormed checks what a viewer requires, using scenarios with many kinds of faults
+// and clients. Processes and threads have names, timestamps never decrease, and slices on a thread
+// do not overlap. Each flow has one start and one later end, both within slices, and every
+// asynchronous span ends.
+func TestTraceIsWellFormed(t *testing.T) {
+	effort.SkipIfShort(t)
+	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "combined-leader-kill", "leader-pause-15s"}[:effort.ByTestMode(0, 3, 5)] {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			events := load(t, follow(t, name))
+			events := writeAndDecode(t, recordScenario(t, name))
 			checkNames(t, events)
 			checkSlices(t, events)
 			checkPairs(t, events, "s", "f")
@@ -102,8 +102,9 @@ func TestATraceLoads(t *testing.T) {
 
 type thread struct{ pid, tid int }
 
-// checkNames: every process and thread with an event has a name, given once and before.
-func checkNames(t *testing.T, events []traced) {
+// checkNames checks that every process and thread is named before its first event, and that
+// timestamps never decrease.
+func checkNames(t *testing.T, events []decodedEvent) {
 	t.Helper()
 	processes, threads := map[int]string{}, map[thread]string{}
 	last := 0.0
@@ -138,9 +139,9 @@ func checkNames(t *testing.T, events []traced) {
 	}
 }
 
-// checkSlices: slices of a thread do not overlap, and each end of a flow is in one. A
-// nanosecond is left for the decimals of a float.
-func checkSlices(t *testing.T, events []traced) {
+// checkSlices checks that slices on a thread do not overlap and that each end of a flow lies within
+// a slice. It allows one nanosecond for floating-point rounding.
+func checkSlices(t *testing.T, events []decodedEvent) {
 	t.Helper()
 	const ns = 0.0011
 	end := map[thread]float64{}
@@ -154,7 +155,7 @@ func checkSlices(t *testing.T, events []traced) {
 			end[key] = *e.At + e.Length
 		}
 	}
-	begins := map[thread][]*traced{}
+	begins := map[thread][]*decodedEvent{}
 	for i := range events {
 		if e := &events[i]; e.Phase == "X" {
 			begins[thread{e.PID, e.TID}] = append(begins[thread{e.PID, e.TID}], e)
@@ -178,8 +179,9 @@ func checkSlices(t *testing.T, events []traced) {
 	}
 }
 
-// checkPairs: each id has one event of the first phase and one of the second, later.
-func checkPairs(t *testing.T, events []traced, first, second string) {
+// checkPairs checks that each ID has exactly one event of the first phase, followed by exactly one
+// of the second.
+func checkPairs(t *testing.T, events []decodedEvent, first, second string) {
 	t.Helper()
 	type pair struct{ begins, ends int }
 	type key struct {
@@ -214,13 +216,14 @@ func checkPairs(t *testing.T, events []traced, first, second string) {
 	}
 }
 
-// TestATraceShowsWhatHappened: a leader's crash is there with all that follows from it,
-// once each, and as many records go through flows as the story has appends.
-func TestATraceShowsWhatHappened(t *testing.T) {
-	effort.Slow(t)
-	s := follow(t, "leader-crash-acks-1")
+// TestTraceShowsLeaderCrashAndRecovery checks that a leader crash and each of its consequences
+// appear exactly once, and that there is one produce flow for each append of records in the event
+// log.
+func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
+	effort.SkipIfShort(t)
+	s := recordScenario(t, "leader-crash-acks-1")
 	seen := map[string]int{}
-	for _, e := range load(t, s) {
+	for _, e := range writeAndDecode(t, s) {
 		seen[e.Phase+" "+e.Name]++
 	}
 	for _, c := range []struct {
@@ -234,8 +237,8 @@ func TestATraceShowsWhatHappened(t *testing.T) {
 		{"i found silent", 1},
 		{"i fenced", 1},
 		{"i unfenced", 1},
-		{"s produce", produced(s)},
-		{"X append", afterStart(s)},
+		{"s produce", countProduceAppends(s)},
+		{"X append", countAppendsAfterStart(s)},
 	} {
 		if seen[c.event] != c.want {
 			t.Errorf("%d events %q, want %d", seen[c.event], c.event, c.want)
@@ -248,8 +251,8 @@ func TestATraceShowsWhatHappened(t *testing.T) {
 		}
 	}
 	want := 0
-	for i := range s.Elections {
-		if e := &s.Elections[i]; e.Kind != eventlog.NoElection {
+	for i := range s.PartitionChanges {
+		if e := &s.PartitionChanges[i]; e.Kind != eventlog.NoElection {
 			want++
 		}
 	}
@@ -258,37 +261,39 @@ func TestATraceShowsWhatHappened(t *testing.T) {
 	}
 }
 
-// produced is how many of a story's appends are of records, each by a request.
-func produced(s *eventlog.Story) int {
+// countProduceAppends returns the number of appends that came from produce requests rather than
+// offset commits.
+func countProduceAppends(s *eventlog.Log) int {
 	n := 0
 	for i := range s.Appends {
-		if s.Batches[s.Appends[i].Batch].First >= 0 {
+		if s.Batches[s.Appends[i].Batch].FirstRecord >= 0 {
 			n++
 		}
 	}
 	return n
 }
 
-// afterStart is how many appends the scenario's time has seen.
-func afterStart(s *eventlog.Story) int {
+// countAppendsAfterStart returns the number of appends that are visible in the trace, which starts
+// at the scenario's time 0.
+func countAppendsAfterStart(s *eventlog.Log) int {
 	n := 0
 	for i := range s.Appends {
-		if s.Appends[i].At+slice > 0 {
+		if s.Appends[i].At+minSliceDuration > 0 {
 			n++
 		}
 	}
 	return n
 }
 
-func TestTooLargeATraceIsRefusedInWords(t *testing.T) {
-	s := follow(t, "leader-crash-acks-1", "duration=16 s", "warmup=1 s", "drain=5 s")
+func TestOversizedTraceIsRejectedWithAdvice(t *testing.T) {
+	s := recordScenario(t, "leader-crash-acks-1", "duration=16 s", "warmup=1 s", "drain=5 s")
 	var text bytes.Buffer
-	n, err := write(&text, s, 1000)
-	var large *TooLargeError
-	if !errors.As(err, &large) || large.Events != n || n <= 1000 || text.Len() > 0 {
+	n, err := writeWithLimit(&text, s, 1000)
+	var tooLarge *TooLargeError
+	if !errors.As(err, &tooLarge) || tooLarge.Events != n || n <= 1000 || text.Len() > 0 {
 		t.Fatalf("%d events, %d bytes, %v", n, text.Len(), err)
 	}
-	if words := err.Error(); !strings.Contains(words, "1,000") || !strings.Contains(words, "--set duration") {
-		t.Errorf("it says %q", words)
+	if message := err.Error(); !strings.Contains(message, "1,000") || !strings.Contains(message, "--set duration") {
+		t.Errorf("it says %q", message)
 	}
 }

@@ -7,45 +7,48 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A null is the law of misses where intervals leave out a share of the values: the
-// excess of misses over that share in each of a number of draws.
-type null struct {
-	out    float64 // the share, 0 to 1
-	excess []float64
+// A nullDistribution is the resampled distribution of the number of misses, assuming that the
+// intervals miss a given fraction of the values. Each resample is stored as its excess over the
+// expected number of misses.
+type nullDistribution struct {
+	missRate     float64 // expected fraction of values outside their interval
+	excessMisses []float64
 }
 
-func newNull(out float64, draws int) null { return null{out, make([]float64, draws)} }
+func newNullDistribution(missRate float64, draws int) nullDistribution {
+	return nullDistribution{missRate, make([]float64, draws)}
+}
 
-func (n null) add(other null) {
-	for i, v := range other.excess {
-		n.excess[i] += v
+func (n nullDistribution) add(other nullDistribution) {
+	for i, v := range other.excessMisses {
+		n.excessMisses[i] += v
 	}
 }
 
-// p is the probability of an excess of at least that of misses among values, the
-// draws and what was measured taken together.
-func (n null) p(values, misses int) float64 {
+// pValue returns the probability of at least the given number of misses among values. The
+// measurement counts as one more resample.
+func (n nullDistribution) pValue(values, misses int) float64 {
 	if values == 0 {
 		return math.NaN()
 	}
-	excess := float64(misses) - n.out*float64(values)
+	excess := float64(misses) - n.missRate*float64(values)
 	atLeast := 1
-	for _, e := range n.excess {
-		if e >= excess-slack {
+	for _, e := range n.excessMisses {
+		if e >= excess-roundingEpsilon {
 			atLeast++
 		}
 	}
-	return float64(atLeast) / float64(len(n.excess)+1)
+	return float64(atLeast) / float64(len(n.excessMisses)+1)
 }
 
-// leastCovered is the least number of covered values whose p is above level.
-func (n null) leastCovered(values int, level float64) int {
-	sorted := slices.Clone(n.excess)
+// minCovered returns the smallest number of covered values whose p-value is above level.
+func (n nullDistribution) minCovered(values int, level float64) int {
+	sorted := slices.Clone(n.excessMisses)
 	slices.Sort(sorted)
 	covered := values
 	for covered > 0 {
-		excess := float64(values-covered+1) - n.out*float64(values)
-		below, _ := slices.BinarySearch(sorted, excess-slack)
+		excess := float64(values-covered+1) - n.missRate*float64(values)
+		below, _ := slices.BinarySearch(sorted, excess-roundingEpsilon)
 		if float64(len(sorted)-below+1)/float64(len(sorted)+1) <= level {
 			break
 		}
@@ -54,20 +57,19 @@ func (n null) leastCovered(values int, level float64) int {
 	return covered
 }
 
-// nulls draws the law of misses of a scenario's rows that count, where intervals
-// leave out a share of the values: of all of them, and of each metric's. Each draw
-// lets as many replications of one Set as there are repetitions stand for the
-// measurement.
-func (s *comparedScenario) nulls(out float64, resamples int, seed uint64) (all null, byMetric map[string]null) {
-	all, byMetric = newNull(out, resamples), map[string]null{}
+// sampleNullDistributions resamples the number of misses in a scenario's counted rows, overall and
+// per metric, for intervals with the given miss rate. Each resample treats randomly chosen
+// replications of one Set as the measured repetitions.
+func (s *comparedScenario) sampleNullDistributions(missRate float64, resamples int, seed uint64) (all nullDistribution, byMetric map[string]nullDistribution) {
+	all, byMetric = newNullDistribution(missRate, resamples), map[string]nullDistribution{}
 	var counted []*row
 	for _, r := range s.rows {
 		if !r.Counted {
 			continue
 		}
 		counted = append(counted, r)
-		if _, known := byMetric[r.base]; !known {
-			byMetric[r.base] = newNull(out, resamples)
+		if _, known := byMetric[r.baseName]; !known {
+			byMetric[r.baseName] = newNullDistribution(missRate, resamples)
 		}
 	}
 	stream := rng.New(seed, "compare/"+s.in.Measured.Scenario, "misses")
@@ -75,19 +77,19 @@ func (s *comparedScenario) nulls(out float64, resamples int, seed uint64) (all n
 	var order []int
 	for b := range resamples {
 		set := s.chooseSet(&stream)
-		order = choosePlaces(chosen, order, s.in.Predicted[set].Replications, &stream)
+		order = chooseReplications(chosen, order, s.in.Predicted[set].Replications, &stream)
 		for _, r := range counted {
-			e := r.excess(out, set, chosen, &stream)
-			all.excess[b] += e
-			byMetric[r.base].excess[b] += e
+			e := r.excessMisses(missRate, set, chosen, &stream)
+			all.excessMisses[b] += e
+			byMetric[r.baseName].excessMisses[b] += e
 		}
 	}
 	return all, byMetric
 }
 
-// chooseSet draws one of the predicted Sets, each with the weight of its replications.
+// chooseSet returns the index of a random predicted Set, weighted by its number of replications.
 func (s *comparedScenario) chooseSet(stream *rng.Stream) int {
-	at := stream.IntN(s.in.replications())
+	at := stream.IntN(s.in.totalReplications())
 	for i, p := range s.in.Predicted {
 		if at < p.Replications {
 			return i
@@ -97,10 +99,10 @@ func (s *comparedScenario) chooseSet(stream *rng.Stream) int {
 	panic("compare: no Set has this replication")
 }
 
-// choosePlaces draws len(chosen) different replications of a Set of n. Where it
-// has too few, they come again: repetitions then hang together more than they
-// should, which makes the test careful. order is memory to use again.
-func choosePlaces(chosen, order []int, n int, stream *rng.Stream) []int {
+// chooseReplications fills chosen with distinct random replications of a Set that has n. If n is
+// too small, replications are reused, which overstates the correlation between repetitions and
+// makes the test conservative. order is a scratch buffer, which is returned for reuse.
+func chooseReplications(chosen, order []int, n int, stream *rng.Stream) []int {
 	order = order[:0]
 	for i := range n {
 		order = append(order, i)
@@ -117,10 +119,9 @@ func choosePlaces(chosen, order []int, n int, stream *rng.Stream) []int {
 	return order
 }
 
-// excess is the number of misses of chosen replications of a Set, each ranked
-// among the others, less what is expected of so many where intervals leave out a
-// share of them.
-func (r *row) excess(out float64, set int, chosen []int, stream *rng.Stream) float64 {
+// excessMisses ranks each chosen replication of a Set among the other samples and returns the
+// number of misses minus the number expected at missRate.
+func (r *row) excessMisses(missRate float64, set int, chosen []int, stream *rng.Stream) float64 {
 	ranks := r.ranks[set]
 	taken := 0
 	for i, c := range chosen {
@@ -140,10 +141,10 @@ func (r *row) excess(out float64, set int, chosen []int, stream *rng.Stream) flo
 				below--
 			}
 		}
-		// Uniform on (0, 1) if the chosen is one like the others.
+		// The level is uniform on (0, 1) if the chosen replication is exchangeable with the others.
 		level := (float64(below) + stream.Float64()) / (others + 1)
-		excess -= out
-		if level < out/2 || level > 1-out/2 {
+		excess -= missRate
+		if level < missRate/2 || level > 1-missRate/2 {
 			excess++
 		}
 	}

@@ -7,38 +7,38 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// An Input is one scenario, predicted and measured.
+// An Input holds the prediction and the measurement of one scenario.
 type Input struct {
-	// Predicted are the simulated Sets, one for each draw of the hardware
-	// profile; a single one where the profile is taken as exact. All samples are
-	// pooled.
+	// Predicted holds one simulated Set per draw of the hardware profile, or a single Set if the
+	// profile is treated as exact. All samples are pooled.
 	Predicted []*result.Set
-	// Measured is a Set with one sample a repetition.
+	// Measured is a Set with one sample per repetition.
 	Measured *result.Set
-	// Disturbed are repetitions that the machine spoilt. They count like the
-	// others; the verification names them, and says what the coverage is without.
+	// Disturbed lists the repetitions affected by interference on the machine. They count like the
+	// others, but the verification names them and also reports the coverage without them.
 	Disturbed []Disturbance
 }
 
-// A Disturbance is a repetition that something other than the scenario moved.
+// A Disturbance identifies a repetition that was affected by something outside the scenario.
 type Disturbance struct {
-	Repetition int    `json:"repetition"` // from 1
+	Repetition int    `json:"repetition"` // starting at 1
 	Reason     string `json:"reason"`
 }
 
-// NewInput is a scenario's prediction and measurement, whose warnings tell which repetitions were disturbed.
+// NewInput pairs a prediction with its measurement. It finds the disturbed repetitions in the
+// measurement's warnings.
 func NewInput(predicted []*result.Set, measured *result.Set) Input {
 	in := Input{Predicted: predicted, Measured: measured}
 	for _, w := range measured.Warnings {
-		if n, reason, found := result.Disturbed(w); found {
+		if n, reason, found := result.ParseDisturbedWarning(w); found {
 			in.Disturbed = append(in.Disturbed, Disturbance{Repetition: n, Reason: reason})
 		}
 	}
 	return in
 }
 
-// check returns an error if the Sets are not of one scenario.
-func (in *Input) check() error {
+// validate returns an error if a Set is missing or the Sets belong to different scenarios.
+func (in *Input) validate() error {
 	if len(in.Predicted) == 0 || in.Measured == nil {
 		return errors.New("a prediction or a measurement is missing")
 	}
@@ -51,8 +51,8 @@ func (in *Input) check() error {
 	return nil
 }
 
-// replications is how many the prediction has.
-func (in *Input) replications() int {
+// totalReplications returns the number of replications in all predicted Sets.
+func (in *Input) totalReplications() int {
 	n := 0
 	for _, p := range in.Predicted {
 		n += p.Replications

@@ -7,63 +7,64 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// Levels, in the terms of the package's comment.
+// Confidence and significance levels, and minimum sample sizes. The package comment explains them.
 const (
-	confidence       = 0.95 // of a prediction interval
-	alpha            = 1 - confidence
-	pooledLevel      = 0.03
-	scenarioLevel    = 0.01
-	rowLevel         = 0.01
-	goalLevel        = 0.05 // of the accuracy goal's test (docs/contract.md)
-	leastSamples     = 39   // ⌈2/0.05⌉ − 1: the extremes of fewer do not enclose 95 %
-	leastRepetitions = 2    // a single one cannot be told from a mishap
+	confidence     = 0.95 // nominal coverage of a prediction interval
+	alpha          = 1 - confidence
+	pooledLevel    = 0.03
+	scenarioLevel  = 0.01
+	rowLevel       = 0.01
+	goalLevel      = 0.05 // significance level of the accuracy goal's test (docs/contract.md)
+	minSamples     = 39   // ⌈2/0.05⌉ − 1; the range of fewer samples covers less than 95 %
+	minRepetitions = 2    // a single repetition could be a fluke
 )
 
-// slack keeps a product that is a whole number but for its rounding from being
-// taken as the number below.
-const slack = 1e-9
+// roundingEpsilon keeps a product that should be a whole number from being rounded to the wrong
+// integer because of floating-point error.
+const roundingEpsilon = 1e-9
 
-// predict fills in the interval of one further repetition.
-func (r *row) predict() {
+// computeInterval sets the row's prediction interval for one further repetition, and its predicted
+// median and quantiles.
+func (r *row) computeInterval() {
 	n := float64(r.Observed)
-	share, promised := tailShare(r.effective())
-	at := max(int(share*(n+1)+slack), 1)
-	r.Low, r.High = result.Figure(r.sorted[at-1]), result.Figure(r.sorted[len(r.sorted)-at])
-	r.Promised = result.Figure(promised)
-	r.Median = result.Figure(stats.Median(r.sorted))
-	for _, p := range shownQuantiles() {
-		r.Quantiles = append(r.Quantiles, Quantile{P: p, Value: result.Figure(quantile(r.sorted, p))})
+	share, guaranteed := tailFraction(r.effectiveSampleSize())
+	at := max(int(share*(n+1)+roundingEpsilon), 1)
+	r.Low, r.High = result.Figure(r.sortedPredicted[at-1]), result.Figure(r.sortedPredicted[len(r.sortedPredicted)-at])
+	r.GuaranteedCoverage = result.Figure(guaranteed)
+	r.Median = result.Figure(stats.Median(r.sortedPredicted))
+	for _, p := range reportedQuantiles() {
+		r.Quantiles = append(r.Quantiles, Quantile{P: p, Value: result.Figure(quantile(r.sortedPredicted, p))})
 	}
 }
 
-// tailShare is the share of ranks that an interval leaves out on a side, and
-// what n independent samples then promise to cover.
-func tailShare(n float64) (share, promised float64) {
-	left := math.Floor(alpha/2*(n+1) + slack)
+// tailFraction returns the fraction of ranks that an interval excludes on each side, and the
+// coverage that this guarantees with n independent samples.
+func tailFraction(n float64) (share, guaranteed float64) {
+	left := math.Floor(alpha/2*(n+1) + roundingEpsilon)
 	if left < 1 {
-		return 0, max(1-2/(n+1), 0) // the extremes, which promise less than 95 %
+		return 0, max(1-2/(n+1), 0) // use the full range, which guarantees less than 95 %
 	}
 	share = left / (n + 1)
 	return share, 1 - 2*share
 }
 
-// effective is how many independent samples the predicted ones are worth.
-func (r *row) effective() float64 {
+// effectiveSampleSize returns the number of independent samples to which the correlated predicted
+// samples are equivalent.
+func (r *row) effectiveSampleSize() float64 {
 	n := float64(r.Observed)
-	if len(r.sets) < 2 {
+	if len(r.predictedBySet) < 2 {
 		return n
 	}
-	return n / (1 + float64((n/float64(len(r.sets))-1)*r.within))
+	return n / (1 + float64((n/float64(len(r.predictedBySet))-1)*r.intraclassCorr))
 }
 
-// intraclass is the intraclass correlation of values in groups, at least 0: the
-// share of their variance that lies between groups, from the one-way analysis of
-// variance. 0 for one group, where there is nothing to tell it from.
+// intraclassCorrelation returns the fraction of the variance of values that lies between groups,
+// from a one-way analysis of variance. The result is never negative. It is 0 for a single group,
+// where it cannot be estimated.
 //
-// Source: Donner, A review of inference procedures for the intraclass correlation
-// coefficient in the one-way random effects model, International Statistical
-// Review 54 (1986), section 2.
-func intraclass(values [][]float64) float64 {
+// Source: Donner, A review of inference procedures for the intraclass correlation coefficient in
+// the one-way random effects model, International Statistical Review 54 (1986), section 2.
+func intraclassCorrelation(values [][]float64) float64 {
 	var groups, total, squaredSizes, all, between, squares float64
 	for _, group := range values {
 		if len(group) == 0 {
@@ -92,8 +93,9 @@ func intraclass(values [][]float64) float64 {
 	return 0
 }
 
-// shownQuantiles are those of a prediction that a file keeps, enough to draw it.
-func shownQuantiles() []float64 {
+// reportedQuantiles returns the quantile levels stored for each prediction, which are enough to
+// plot its distribution.
+func reportedQuantiles() []float64 {
 	out := []float64{0, 0.01, 0.025, 0.05}
 	for p := 10; p <= 90; p += 10 {
 		out = append(out, float64(p)/100)
@@ -101,7 +103,8 @@ func shownQuantiles() []float64 {
 	return append(out, 0.95, 0.975, 0.99, 1)
 }
 
-// quantile is the least of sorted values that the share p does not exceed.
+// quantile returns the smallest sorted value that is greater than or equal to a fraction p of the
+// values.
 func quantile(sorted []float64, p float64) float64 {
-	return sorted[max(int(math.Ceil(p*float64(len(sorted))-slack)), 1)-1]
+	return sorted[max(int(math.Ceil(p*float64(len(sorted))-roundingEpsilon)), 1)-1]
 }

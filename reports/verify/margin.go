@@ -2,39 +2,39 @@ package verify
 
 import "math"
 
-// margin is how far outside of its interval a value may lie and be no miss in its
-// row's verdict, as a share of the interval's nearest end. Who was told at most 15.01 s
-// does nothing else for 15.04 s.
-const margin = 0.01
+// missMargin is how far a value may lie outside its interval without being a miss in its row's
+// verdict, as a fraction of the nearest bound. For example, 15.04 s instead of at most 15.01 s
+// changes no decision.
+const missMargin = 0.01
 
-// grain is how far outside a value may lie and still be covered, as the same share: a
-// fault of 5 s is done to real Kafka to the millisecond, and what follows from its length
-// is known no better. What is counted is known exactly.
-const grain = 0.0002
+// measurementResolution is how far a time or ratio may lie outside its interval and still be
+// covered, as a fraction of the nearest bound. A 5 s fault on real Kafka is accurate only to a
+// millisecond, and so are the values that depend on its length. Counts are exact.
+const measurementResolution = 0.0002
 
-// misses reports whether a value lies further outside of the interval than the margin.
-func (r *Row) misses(value float64) bool { return r.outside(value) > margin }
+// isMiss reports whether a value lies outside the interval by more than missMargin.
+func (r *Row) isMiss(value float64) bool { return r.relativeDistance(value) > missMargin }
 
-// covers reports whether a value lies in the interval, as far as measuring can tell.
+// covers reports whether a value lies in the interval, within the measurement resolution.
 func (r *Row) covers(value float64) bool {
 	if r.Unit != "s" && r.Unit != "ratio" {
-		return r.outside(value) == 0
+		return r.relativeDistance(value) == 0
 	}
-	return r.outside(value) <= grain
+	return r.relativeDistance(value) <= measurementResolution
 }
 
-// outside is how far outside of its interval a value lies, as a share of the interval's
-// nearest end; infinitely far from an end at zero. What is a share of a whole is as large
-// as the smaller of it and its rest: from 99.99 % to 99.9 % there is ten times the time in
-// which nobody can write. An end at zero has no margin: one lost record is not none.
-func (r *Row) outside(value float64) float64 {
-	end := min(max(value, float64(r.Low)), float64(r.High)) // the value itself, if it lies inside
-	if value == end {
+// relativeDistance returns how far a value lies outside the interval, as a fraction of the nearest
+// bound. For a ratio, it uses the smaller of the bound and its complement, because 99.9 %
+// availability means ten times the downtime of 99.99 %. The distance from a bound of zero is
+// infinite, because one lost record must not pass for none.
+func (r *Row) relativeDistance(value float64) float64 {
+	bound := min(max(value, float64(r.Low)), float64(r.High)) // equals value if value is inside the interval
+	if value == bound {
 		return 0
 	}
-	size := math.Abs(end)
+	size := math.Abs(bound)
 	if r.Unit == "ratio" {
-		size = min(size, math.Abs(1-end))
+		size = min(size, math.Abs(1-bound))
 	}
-	return math.Abs(value-end) / size
+	return math.Abs(value-bound) / size
 }

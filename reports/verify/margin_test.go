@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// evenly are 400 values of one column from low to high.
-func evenly(low, high float64) [][]float64 {
+// evenlySpaced returns one column of 400 evenly spaced values from low to high.
+func evenlySpaced(low, high float64) [][]float64 {
 	values := make([]float64, 400)
 	for i := range values {
 		values[i] = low + (high-low)*float64(i)/float64(len(values)-1)
@@ -14,14 +14,14 @@ func evenly(low, high float64) [][]float64 {
 	return [][]float64{values}
 }
 
-// TestWhatIsTooLittleToFail: three repetitions beyond all 400 replications are no chance
-// (P = 2e-7). Their row fails if one of them lies outside by more than 1 %; and none of
-// them is covered, unless measuring cannot tell it from an end of the interval.
-func TestWhatIsTooLittleToFail(t *testing.T) {
+// TestMissWithinMarginDoesNotFail uses three repetitions beyond all 400 replications, which is
+// highly significant (P = 2e-7). None is covered, but the row fails only if one lies outside the
+// interval by more than 1 %.
+func TestMissWithinMarginDoesNotFail(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, metric string
-		low, high    float64 // predicted
+		low, high    float64 // range of the predicted values
 		measured     []float64
 		want         Verdict
 	}{
@@ -39,61 +39,61 @@ func TestWhatIsTooLittleToFail(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := one(t, map[string][][]float64{c.metric: evenly(c.low, c.high)}, map[string][][]float64{c.metric: {c.measured}})
-			r := rowOf(t, v, c.metric)
+			v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.low, c.high)}, map[string][][]float64{c.metric: {c.measured}})
+			r := findRow(t, v, c.metric)
 			if r.Verdict != c.want {
 				t.Errorf("%s, want %s; %d of %d missed", r.Verdict, c.want, r.Missed, r.Values)
 			}
 			if r.Covered != 0 || r.AdjustedP > rowLevel {
 				t.Errorf("%d covered with P %v, want none with less than %v", r.Covered, r.AdjustedP, rowLevel)
 			}
-			lead, sum := "Grossly off: ", "1 row is grossly off"
+			prefix, summary := "Grossly off: ", "1 row is grossly off"
 			if c.want == Pass {
-				lead, sum = "Missed by 1 % at most: ", "1 row is further off than chance goes, but by 1 % at most: too little to fail."
+				prefix, summary = "Missed by 1 % at most: ", "1 row is further off than chance goes, but by 1 % at most: too little to fail."
 			}
-			if words := strings.Join(v.Scenarios[0].Words, "\n"); !strings.Contains(words, lead+c.metric) {
-				t.Errorf("the scenario's words are %q", words)
+			if explanation := strings.Join(v.Scenarios[0].Explanation, "\n"); !strings.Contains(explanation, prefix+c.metric) {
+				t.Errorf("the scenario's words are %q", explanation)
 			}
-			if words := strings.Join(v.Words, "\n"); !strings.Contains(words, sum) {
-				t.Errorf("the words are %q", words)
+			if explanation := strings.Join(v.Explanation, "\n"); !strings.Contains(explanation, summary) {
+				t.Errorf("the words are %q", explanation)
 			}
 		})
 	}
 }
 
-// TestWhatMeasuringCannotTell: a fault that lasts a tenth of a millisecond longer than 5 s
-// makes no other availability, and 4.9995 s of stall are what was told to be 5 s; a record
-// more is one more.
-func TestWhatMeasuringCannotTell(t *testing.T) {
+// TestValuesWithinResolutionAreCovered checks that a 5 s fault that lasts 0.1 ms longer gives the
+// predicted availability, and that a stall of 4.9995 s matches a prediction of 5 s. Record counts
+// must match exactly.
+func TestValuesWithinResolutionAreCovered(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		metric   string
-		told     float64
-		measured []float64
-		covered  int
+		metric    string
+		predicted float64
+		measured  []float64
+		covered   int
 	}{
 		{"produce.availability", 1 - 5.0/75, []float64{1 - 5.0001/75, 1 - 4.9999/75, 1 - 5.01/75}, 2},
 		{"produce.stall", 5, []float64{4.9995, 5.0009, 5.01}, 2},
 		{"produce.stall", 0, []float64{0, 1e-9, 1e-9}, 1},
 		{"records.generated", 60_000, []float64{60_001, 59_999, 60_000}, 1},
 	} {
-		v := one(t, map[string][][]float64{c.metric: evenly(c.told, c.told)}, map[string][][]float64{c.metric: {c.measured}})
-		if r := rowOf(t, v, c.metric); r.Covered != c.covered {
-			t.Errorf("%s, told as %v: %d of %v are covered, want %d", c.metric, c.told, r.Covered, c.measured, c.covered)
+		v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.predicted, c.predicted)}, map[string][][]float64{c.metric: {c.measured}})
+		if r := findRow(t, v, c.metric); r.Covered != c.covered {
+			t.Errorf("%s, told as %v: %d of %v are covered, want %d", c.metric, c.predicted, r.Covered, c.measured, c.covered)
 		}
 	}
 }
 
-// TestToOneSideIsNoMiss: ten repetitions in the highest 4 % of what was predicted are no
-// chance either, and yet the interval held.
-func TestToOneSideIsNoMiss(t *testing.T) {
+// TestOneSidedValuesInsideIntervalPass uses ten repetitions in the top 4 % of the predicted range.
+// The rank test is significant, but the row passes because all values are covered.
+func TestOneSidedValuesInsideIntervalPass(t *testing.T) {
 	t.Parallel()
-	v := one(t, map[string][][]float64{"produce.stall": evenly(5, 10)}, map[string][][]float64{"produce.stall": constants(9.82, 10)})
-	r := rowOf(t, v, "produce.stall")
+	v := verifySamples(t, map[string][][]float64{"produce.stall": evenlySpaced(5, 10)}, map[string][][]float64{"produce.stall": constantColumn(9.82, 10)})
+	r := findRow(t, v, "produce.stall")
 	if r.Verdict != Pass || r.Covered != 10 || r.AdjustedP > rowLevel || v.Verdict != Pass {
 		t.Errorf("%s with %d covered and P %v, altogether %s", r.Verdict, r.Covered, r.AdjustedP, v.Verdict)
 	}
-	if words := v.Scenarios[0].Words; len(words) != 1 || !strings.HasPrefix(words[0], "Inside: produce.stall: ") {
-		t.Errorf("the words are %q", words)
+	if explanation := v.Scenarios[0].Explanation; len(explanation) != 1 || !strings.HasPrefix(explanation[0], "Inside: produce.stall: ") {
+		t.Errorf("the words are %q", explanation)
 	}
 }

@@ -10,20 +10,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A row is one value a repetition while it is being compared.
+// A row is a Row together with the working data needed to compute it.
 type row struct {
 	Row
-	base     string      // of the metric, without labels
-	sets     [][]float64 // predicted samples, a Set each; NaN where nothing was observed
-	measured []float64
-	sorted   []float64 // predicted and observed, ascending
-	ranks    [][]int   // of sets among sorted, from 1, ties broken at random; 0 where nothing was observed
-	within   float64   // intraclass correlation of the ranks in a Set
-	width    float64   // WidthRatio, infinite where only the prediction is spread
+	baseName        string      // metric name without labels
+	predictedBySet  [][]float64 // predicted samples of each Set; NaN where nothing was observed
+	measured        []float64
+	sortedPredicted []float64 // all non-NaN predicted samples, in ascending order
+	ranks           [][]int   // 1-based rank of each predicted sample, ties broken at random; 0 for NaN
+	intraclassCorr  float64   // intraclass correlation of the ranks within a Set
+	widthRatio      float64   // like WidthRatio, but infinite if only the prediction has a spread
 }
 
-// columns are the samples of a kind of metric that are compared.
-func columns(kind result.Kind) []string {
+// comparedColumns returns the columns that are compared for a kind of metric.
+func comparedColumns(kind result.Kind) []string {
 	if kind == result.Distribution {
 		return []string{"p50", "p99", "max", "mean"}
 	}
@@ -32,30 +32,32 @@ func columns(kind result.Kind) []string {
 
 const lossProbability = "loss.probability"
 
-// gather makes the rows of one scenario in the catalogue's order, a metric
-// without labels before those with, and lists what a side did not observe.
-func gather(in *Input) ([]*row, []Absence) {
+// buildRows returns the rows of one scenario in the order of the metric catalog, with each
+// unlabeled metric before its labeled variants. It also lists the metrics that one side did not
+// observe.
+func buildRows(in *Input) ([]*row, []UnobservedMetric) {
 	var rows []*row
-	var absent []Absence
-	for _, known := range scenario.Metrics() {
-		if known.Weight == scenario.Aside {
+	var absent []UnobservedMetric
+	for _, metric := range scenario.Metrics() {
+		if metric.Role == scenario.RoleExcluded {
 			continue
 		}
-		for _, name := range names(in, known.Name) {
-			if side := missing(in, name, columns(known.Kind)[0]); side != "" {
-				absent = append(absent, Absence{name, side})
+		for _, name := range labeledNames(in, metric.Name) {
+			if side := missingSide(in, name, comparedColumns(metric.Kind)[0]); side != "" {
+				absent = append(absent, UnobservedMetric{name, side})
 				continue
 			}
-			for _, column := range columns(known.Kind) {
-				rows = append(rows, newRow(in, known, name, column))
+			for _, column := range comparedColumns(metric.Kind) {
+				rows = append(rows, newRow(in, metric, name, column))
 			}
 		}
 	}
 	return rows, absent
 }
 
-// names are a metric's names with the labels that either side has, sorted.
-func names(in *Input, base string) []string {
+// labeledNames returns the sorted full names, including labels, under which either side reports the
+// metric base.
+func labeledNames(in *Input, base string) []string {
 	var all []string
 	for _, set := range append([]*result.Set{in.Measured}, in.Predicted...) {
 		for i := range set.Metrics {
@@ -69,10 +71,11 @@ func names(in *Input, base string) []string {
 	return slices.Compact(all)
 }
 
-// missing says which side observed nothing of a metric, or "".
-func missing(in *Input, name, column string) string {
-	predicted := !slices.ContainsFunc(in.Predicted, func(s *result.Set) bool { return observes(s, name, column) })
-	switch measured := !observes(in.Measured, name, column); {
+// missingSide returns the side with no observation of a metric: "predicted", "measured", "both", or
+// "" if both sides have one.
+func missingSide(in *Input, name, column string) string {
+	predicted := !slices.ContainsFunc(in.Predicted, func(s *result.Set) bool { return hasObservations(s, name, column) })
+	switch measured := !hasObservations(in.Measured, name, column); {
 	case predicted && measured:
 		return "both"
 	case predicted:
@@ -83,12 +86,12 @@ func missing(in *Input, name, column string) string {
 	return ""
 }
 
-func observes(set *result.Set, name, column string) bool {
-	return len(result.Observed(samples(set, name, column))) > 0
+func hasObservations(set *result.Set, name, column string) bool {
+	return len(result.DropNaN(columnSamples(set, name, column))) > 0
 }
 
-// samples are the values of a column, NaN throughout where the Set has none.
-func samples(set *result.Set, name, column string) []float64 {
+// columnSamples returns the values of a metric's column, or all NaN if the Set does not have it.
+func columnSamples(set *result.Set, name, column string) []float64 {
 	if m, found := set.Metric(name); found {
 		if values := m.Column(column); values != nil {
 			return values
@@ -101,110 +104,111 @@ func samples(set *result.Set, name, column string) []float64 {
 	return values
 }
 
-func newRow(in *Input, known scenario.Metric, name, column string) *row {
+func newRow(in *Input, metric scenario.Metric, name, column string) *row {
 	r := &row{
-		base: known.Name, measured: samples(in.Measured, name, column),
-		Row: Row{Metric: name, Column: column, Unit: known.Unit, Kind: known.Kind.String(), Verdict: NoData},
+		baseName: metric.Name, measured: columnSamples(in.Measured, name, column),
+		Row: Row{Metric: name, Column: column, Unit: metric.Unit, Kind: metric.Kind.String(), Verdict: NoData},
 	}
 	for _, set := range in.Predicted {
-		r.sets = append(r.sets, samples(set, name, column))
+		r.predictedBySet = append(r.predictedBySet, columnSamples(set, name, column))
 	}
-	r.sorted = result.Observed(slices.Concat(r.sets...))
-	slices.Sort(r.sorted)
-	r.Observed = len(r.sorted)
-	r.Values = len(result.Observed(r.measured))
+	r.sortedPredicted = result.DropNaN(slices.Concat(r.predictedBySet...))
+	slices.Sort(r.sortedPredicted)
+	r.Observed = len(r.sortedPredicted)
+	r.Values = len(result.DropNaN(r.measured))
 	for _, v := range r.measured {
 		r.Measured = append(r.Measured, result.Figure(v))
 	}
 	return r
 }
 
-// rank orders the predicted samples, ties at random: in which order is drawn
-// from a stream of the row's own.
-func (r *row) rank(seed uint64, scenario string) {
+// computeRanks ranks the predicted samples and computes their intraclass correlation. Ties are
+// broken with a random stream specific to the row.
+func (r *row) computeRanks(seed uint64, scenario string) {
 	type place struct {
-		set, at int
-		value   float64
-		lot     uint64
+		set, index int
+		value      float64
+		tieBreaker uint64
 	}
 	stream := rng.New(seed, "compare/"+scenario+"/"+r.Metric+"/"+r.Column, "ties")
-	places := make([]place, 0, r.Observed)
-	r.ranks = make([][]int, len(r.sets))
-	for s, values := range r.sets {
+	ranked := make([]place, 0, r.Observed)
+	r.ranks = make([][]int, len(r.predictedBySet))
+	for s, values := range r.predictedBySet {
 		r.ranks[s] = make([]int, len(values))
 		for i, v := range values {
 			if !math.IsNaN(v) {
-				places = append(places, place{s, i, v, stream.Uint64()})
+				ranked = append(ranked, place{s, i, v, stream.Uint64()})
 			}
 		}
 	}
-	slices.SortFunc(places, func(a, b place) int {
+	slices.SortFunc(ranked, func(a, b place) int {
 		switch {
 		case a.value < b.value:
 			return -1
 		case a.value > b.value:
 			return 1
-		case a.lot < b.lot:
+		case a.tieBreaker < b.tieBreaker:
 			return -1
 		}
 		return 1
 	})
-	for i, p := range places {
-		r.ranks[p.set][p.at] = i + 1
+	for i, p := range ranked {
+		r.ranks[p.set][p.index] = i + 1
 	}
-	r.within = intraclass(r.middleRanks())
+	r.intraclassCorr = intraclassCorrelation(r.midRanks())
 }
 
-// middleRanks are the ranks of the predicted samples by Set, equal samples at the
-// middle of their ranks.
-func (r *row) middleRanks() [][]float64 {
-	out := make([][]float64, len(r.sets))
-	for s, values := range r.sets {
-		for _, v := range result.Observed(values) {
-			below, upTo := around(r.sorted, v)
+// midRanks returns the ranks of the predicted samples by Set, giving tied samples their average
+// rank.
+func (r *row) midRanks() [][]float64 {
+	out := make([][]float64, len(r.predictedBySet))
+	for s, values := range r.predictedBySet {
+		for _, v := range result.DropNaN(values) {
+			below, upTo := rankBounds(r.sortedPredicted, v)
 			out[s] = append(out[s], float64(below+upTo+1)/2)
 		}
 	}
 	return out
 }
 
-// around counts how many of sorted values are below v, and how many are not above it.
-func around(sorted []float64, v float64) (below, upTo int) {
+// rankBounds returns the number of sorted values less than v and the number less than or equal to
+// v.
+func rankBounds(sorted []float64, v float64) (below, upTo int) {
 	below, _ = slices.BinarySearch(sorted, v)
 	upTo = below + sort.Search(len(sorted)-below, func(i int) bool { return sorted[below+i] > v })
 	return below, upTo
 }
 
-// constant reports whether every replication predicted the same value, and which.
-func (r *row) constant() (float64, bool) {
-	return r.sorted[0], r.sorted[0] == r.sorted[len(r.sorted)-1]
+// constantPrediction returns the predicted value and true if every replication predicted the same
+// value.
+func (r *row) constantPrediction() (float64, bool) {
+	return r.sortedPredicted[0], r.sortedPredicted[0] == r.sortedPredicted[len(r.sortedPredicted)-1]
 }
 
-// certain reports whether every replication predicted one value and every
-// repetition measured it.
-func (r *row) certain() bool {
-	value, constant := r.constant()
+// isCertain reports whether every replication predicted one value and every repetition measured
+// that value.
+func (r *row) isCertain() bool {
+	value, constant := r.constantPrediction()
 	return constant && !slices.ContainsFunc(r.measured, func(v float64) bool { return !math.IsNaN(v) && v != value })
 }
 
-// alike is by how much of their size values of one metric may differ and be taken
-// as the same number: partitions fail over within milliseconds of each other, and
-// their p50, p99, max and mean are one thing to predict and not four. Sketches
-// know quantiles to 0.4 %.
-const alike = 0.01
+// duplicateTolerance is the relative difference up to which two rows of one metric count as
+// duplicates. For example, partitions fail over within milliseconds of each other, so their p50,
+// p99, max and mean are one prediction, not four. Quantile sketches are accurate to 0.4 %.
+const duplicateTolerance = 0.01
 
-// same reports whether two rows are the same number in every sample: of one metric
-// nearly, of two metrics exactly.
-func (r *row) same(other *row) bool {
+// isDuplicateOf reports whether two rows have the same value in every sample: within
+// duplicateTolerance for rows of one metric, and exactly for different metrics.
+func (r *row) isDuplicateOf(other *row) bool {
 	tolerance := 0.0
-	if r.base == other.base {
-		tolerance = alike
+	if r.baseName == other.baseName {
+		tolerance = duplicateTolerance
 	}
 	if r.Unit != other.Unit || !sameValues(r.measured, other.measured, tolerance) {
 		return false
 	}
-	for i := range r.sets {
-		if !sameValues(r.sets[i], other.sets[i], tolerance) {
+	for i := range r.predictedBySet {
+		if !sameValues(r.predictedBySet[i], other.predictedBySet[i], tolerance) {
 			return false
 		}
 	}
@@ -217,24 +221,25 @@ func sameValues(a, b []float64, tolerance float64) bool {
 	})
 }
 
-// place decides whether the row counts, given those before it that do, and why not.
-func (r *row) place(before []*row, known scenario.Metric) {
-	twin := slices.IndexFunc(before, r.same)
+// decideIfCounted marks the row as counted or records why it is not. before holds the earlier
+// counted rows.
+func (r *row) decideIfCounted(before []*row, metric scenario.Metric) {
+	duplicate := slices.IndexFunc(before, r.isDuplicateOf)
 	switch {
-	case known.Weight != scenario.Judged:
+	case metric.Role != scenario.RoleDecisive:
 		r.Reason = "informational"
-	case r.Observed < leastSamples:
+	case r.Observed < minSamples:
 		r.Reason = "too few runs observed it"
-	case r.certain():
+	case r.isCertain():
 		r.Reason = "certain"
-	case twin >= 0:
-		r.Reason = "the same number as " + before[twin].Title()
+	case duplicate >= 0:
+		r.Reason = "the same number as " + before[duplicate].Title()
 	default:
 		r.Counted = true
 	}
 }
 
-// Title is the row's name: the metric, and the column of a distribution.
+// Title returns the row's display name: the metric, followed by the column for a distribution.
 func (r *Row) Title() string {
 	if r.Column == "value" {
 		return r.Metric

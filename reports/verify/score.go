@@ -8,19 +8,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// What the accuracy goal asks of medians (docs/contract.md).
+// Targets of the accuracy goal (docs/contract.md).
 const (
-	goalError   = 0.10 // relative error
-	goalWidth   = 2.0  // interval over measured spread
-	restingTime = 0.05 // s: what a time's error is held against where the measured median is 0
+	maxRelativeError = 0.10 // limit for the relative error of the medians
+	maxWidthRatio    = 2.0  // limit for the interval width divided by the measured spread
+	timeErrorScale   = 0.05 // seconds; denominator of a time's relative error if the measured median is 0
 )
 
-// normal95 is the 97.5th percentile of the standard normal law.
-const normal95 = 1.959963984540054
+// z975 is the 97.5th percentile of the standard normal distribution.
+const z975 = 1.959963984540054
 
-// score fills in how the measured values lie to the interval.
-func (r *row) score() {
-	values := result.Observed(r.measured)
+// computeScores sets the row's coverage counts, relative error, interval scores and width ratio.
+func (r *row) computeScores() {
+	values := result.DropNaN(r.measured)
 	slices.Sort(values)
 	median := stats.Median(values)
 	low, high := float64(r.Low), float64(r.High)
@@ -29,7 +29,7 @@ func (r *row) score() {
 		if r.covers(v) {
 			r.Covered++
 		}
-		if r.misses(v) {
+		if r.isMiss(v) {
 			r.Missed++
 		}
 		penalties += intervalScore(low, high, v)
@@ -37,62 +37,63 @@ func (r *row) score() {
 	r.MeasuredMedian = result.Figure(median)
 	r.RelativeError = result.Figure(relativeError(float64(r.Median), median, r.Unit))
 	r.Score = result.Figure(penalties / float64(len(values)))
-	r.Reference, r.WidthRatio, r.width = result.NoFigure(), result.NoFigure(), math.NaN()
-	if len(values) < leastRepetitions {
+	r.ReferenceScore, r.WidthRatio, r.widthRatio = result.UnknownFigure(), result.UnknownFigure(), math.NaN()
+	if len(values) < minRepetitions {
 		return
 	}
-	spread := deviation(values)
-	half := max(normal95*spread, tolerance(median, r.Unit))
+	spread := unbiasedStdDev(values)
+	half := max(z975*spread, medianTolerance(median, r.Unit))
 	reference := 0.0
 	for _, v := range values {
 		reference += intervalScore(median-half, median+half, v)
 	}
-	r.Reference = result.Figure(reference / float64(len(values)))
+	r.ReferenceScore = result.Figure(reference / float64(len(values)))
 	switch width := high - low; {
 	case spread > 0:
-		r.width = width / (2 * normal95 * spread)
-		r.WidthRatio = result.Figure(r.width)
+		r.widthRatio = width / (2 * z975 * spread)
+		r.WidthRatio = result.Figure(r.widthRatio)
 	case width > 0:
-		r.width = math.Inf(1)
+		r.widthRatio = math.Inf(1)
 	}
 }
 
-// intervalScore is the price of an interval when v comes true: its width, and
-// 2/α times what v lies outside.
+// intervalScore returns the penalty of an interval for the observed value v: its width plus 2/α
+// times the distance by which v lies outside.
 //
-// Source: Gneiting and Raftery, Strictly proper scoring rules, prediction, and
-// estimation, JASA 102 (2007), section 6.2.
+// Source: Gneiting and Raftery, Strictly proper scoring rules, prediction, and estimation, JASA 102
+// (2007), section 6.2.
 func intervalScore(low, high, v float64) float64 {
 	miss := max(low-v, v-high, 0)
 	return high - low + 2/alpha*miss
 }
 
-// relativeError is that of two medians as the accuracy goal defines it.
+// relativeError returns the relative error of a predicted median, as the accuracy goal defines it.
 func relativeError(predicted, measured float64, unit string) float64 {
 	off := math.Abs(predicted - measured)
 	switch {
 	case measured != 0:
 		return off / math.Abs(measured)
 	case unit == "s":
-		return off / restingTime
+		return off / timeErrorScale
 	}
 	return off
 }
 
-// tolerance is by how much medians may differ at the goal, in the metric's unit.
-func tolerance(median float64, unit string) float64 {
+// medianTolerance returns the largest error of a median that meets the accuracy goal, in the
+// metric's unit.
+func medianTolerance(median float64, unit string) float64 {
 	switch {
 	case median != 0:
-		return goalError * math.Abs(median)
+		return maxRelativeError * math.Abs(median)
 	case unit == "s":
-		return goalError * restingTime
+		return maxRelativeError * timeErrorScale
 	}
-	return goalError
+	return maxRelativeError
 }
 
-// deviation is the standard deviation of the law of independent values; for a
-// normal one without bias, by its factor c₄ = √(2/(n−1)) Γ(n/2)/Γ((n−1)/2).
-func deviation(values []float64) float64 {
+// unbiasedStdDev estimates the standard deviation from independent values. Dividing by c₄ =
+// √(2/(n−1)) Γ(n/2)/Γ((n−1)/2) makes the estimate unbiased for a normal distribution.
+func unbiasedStdDev(values []float64) float64 {
 	n := float64(len(values))
 	mean := 0.0
 	for _, v := range values {

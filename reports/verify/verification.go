@@ -9,37 +9,37 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A Verification is what came of holding predictions against measurements. Its
-// JSON form is the file that `kafkasim verify --json` writes.
+// A Verification is the result of comparing predictions with measurements. `kafkasim verify --json`
+// writes it as JSON.
 type Verification struct {
-	Version     string          `json:"version"`           // of the program
-	Partial     bool            `json:"partial,omitempty"` // cut before all scenarios and repetitions were done
+	Version     string          `json:"version"`           // kafkasim version
+	Partial     bool            `json:"partial,omitempty"` // interrupted before all scenarios and repetitions finished
 	Verdict     Verdict         `json:"verdict"`
-	Words       []string        `json:"words"`          // the verdict in sentences
-	Gate        *Gate           `json:"gate,omitempty"` // what alone it is judged by; nil where everything is
+	Explanation []string        `json:"words"`          // the verdict in sentences
+	Gate        *Gate           `json:"gate,omitempty"` // if not nil, the only test that decides the verdict
 	Method      Method          `json:"method"`
-	Pooled      Summary         `json:"pooled"`  // over all scenarios
-	Goals       []Goal          `json:"goals"`   // of the accuracy study, on what is here
-	Metrics     []MetricSummary `json:"metrics"` // over all scenarios, in the catalogue's order
+	Pooled      Summary         `json:"pooled"`  // summary over all scenarios
+	Goals       []Goal          `json:"goals"`   // goals of the accuracy study, evaluated on these scenarios
+	Metrics     []MetricSummary `json:"metrics"` // per metric over all scenarios, in catalog order
 	Scenarios   []Scenario      `json:"scenarios"`
 	Calibration *Calibration    `json:"calibration,omitempty"`
 	Environment *Environment    `json:"environment,omitempty"`
 	Warnings    []string        `json:"warnings,omitempty"`
 }
 
-// A Gate is the test that a verification is judged by where it is judged by everything
-// together alone.
+// A Gate is a test of the pooled coverage against a required minimum. If present, it alone decides
+// a verification's verdict.
 type Gate struct {
-	Coverage     float64       `json:"coverage"`      // that the intervals have at least, if the model is as right as is asked
-	P            result.Figure `json:"p_value"`       // the probability of so many misses then
-	LeastCovered int           `json:"least_covered"` // the least number of covered values that would still pass
+	Coverage   float64       `json:"coverage"`      // required minimum coverage of the intervals
+	P          result.Figure `json:"p_value"`       // probability of at least this many misses at the required coverage
+	MinCovered int           `json:"least_covered"` // smallest number of covered values that passes
 }
 
-// Verdict is what can be said of a prediction.
+// A Verdict is the outcome of testing a prediction.
 type Verdict string
 
-// The verdicts. Inconclusive is said of single rows only: something missed by more than
-// the margin, but no more than chance misses among so many.
+// The possible verdicts. Inconclusive applies only to single rows: a value missed by more than the
+// margin, but chance can explain it given the number of rows.
 const (
 	NoData       Verdict = "no data"
 	Pass         Verdict = "pass"
@@ -47,49 +47,49 @@ const (
 	Inconclusive Verdict = "inconclusive"
 )
 
-// A Method names the levels of the tests; the package's comment says what they are.
+// A Method holds the parameters of the statistical tests, which the package comment explains.
 type Method struct {
-	Confidence       float64 `json:"confidence"`         // of a prediction interval
-	PooledLevel      float64 `json:"pooled_level"`       // of the coverage of everything together
-	ScenarioLevel    float64 `json:"scenario_level"`     // of the coverage of scenarios, together
-	RowLevel         float64 `json:"row_level"`          // of grossly missed rows, together
-	Margin           float64 `json:"margin"`             // share of an interval's nearest end by which a value may lie outside and be no miss in its row's verdict
-	Resamples        int     `json:"resamples"`          // draws of the law of misses
-	LeastRepetitions int     `json:"least_repetitions"`  // fewer are no data
-	LeastSamples     int     `json:"least_replications"` // fewer promise no interval
+	Confidence      float64 `json:"confidence"`         // nominal coverage of a prediction interval
+	PooledLevel     float64 `json:"pooled_level"`       // significance level for the pooled coverage
+	ScenarioLevel   float64 `json:"scenario_level"`     // family-wise significance level for the coverage of single scenarios
+	RowLevel        float64 `json:"row_level"`          // family-wise significance level for gross misses of single rows
+	Margin          float64 `json:"margin"`             // tolerated distance outside an interval, as a fraction of the nearest bound
+	Resamples       int     `json:"resamples"`          // number of resamples of the null distribution
+	MinRepetitions  int     `json:"least_repetitions"`  // fewer repetitions give the verdict NoData
+	MinReplications int     `json:"least_replications"` // fewer replications cannot guarantee the confidence level
 }
 
-// A Summary is the coverage and the errors of the rows that count.
+// A Summary holds the coverage and error statistics of the counted rows.
 type Summary struct {
-	Rows    int           `json:"rows"`     // that count
-	Values  int           `json:"values"`   // measured, of those rows
-	Covered int           `json:"covered"`  // of the values, by their interval
-	Share   result.Figure `json:"coverage"` // Covered / Values
-	// P is the probability of so many misses where intervals cover 95 %.
+	Rows     int           `json:"rows"`     // number of counted rows
+	Values   int           `json:"values"`   // number of measured values in the counted rows
+	Covered  int           `json:"covered"`  // number of values inside their interval
+	Coverage result.Figure `json:"coverage"` // Covered / Values
+	// P is the probability of at least this many misses if the intervals cover 95 %.
 	P result.Figure `json:"p_value"`
-	// LeastCovered is the least number of covered values that would still pass.
-	LeastCovered int `json:"least_covered"`
-	// RelativeError is the median over rows of the medians' relative error.
+	// MinCovered is the smallest number of covered values that passes.
+	MinCovered int `json:"least_covered"`
+	// RelativeError is the median, over all rows, of the relative error of the predicted median.
 	RelativeError result.Figure `json:"median_relative_error"`
-	// ScoreRatio is the mean over rows of the interval score over the reference's
-	// (as the mean scaled interval score of the M4 competition), ScoreMedian the
-	// median over rows.
+	// ScoreRatio is the mean, over all rows, of the interval score divided by the reference score
+	// (like the mean scaled interval score of the M4 competition). ScoreMedian is the median of the
+	// same ratios.
 	ScoreRatio  result.Figure `json:"score_ratio"`
 	ScoreMedian result.Figure `json:"score_ratio_median"`
-	// WidthRatio is the median over rows of the interval's width over the measured
-	// spread; null where most rows have no measured spread.
+	// WidthRatio is the median, over all rows, of the interval width divided by the measured
+	// spread. It is null if most rows have no measured spread.
 	WidthRatio result.Figure `json:"width_ratio"`
-	// Undisturbed is the coverage without the disturbed repetitions; nil when there are none.
-	Undisturbed *Share `json:"undisturbed,omitempty"`
+	// Undisturbed is the coverage excluding disturbed repetitions, or nil if none was disturbed.
+	Undisturbed *CoverageCount `json:"undisturbed,omitempty"`
 }
 
-// A Share is how many of how many values are covered.
-type Share struct {
+// A CoverageCount is a number of measured values and how many of them lie inside their intervals.
+type CoverageCount struct {
 	Values  int `json:"values"`
 	Covered int `json:"covered"`
 }
 
-// A Goal is a number to reach (docs/contract.md), as far as what is here says.
+// A Goal is an accuracy target (docs/contract.md) and whether this verification meets it.
 type Goal struct {
 	Name     string        `json:"name"`
 	Limit    result.Figure `json:"limit"`
@@ -97,90 +97,91 @@ type Goal struct {
 	Met      bool          `json:"met"`
 }
 
-// A MetricSummary is one metric over all scenarios and labels.
+// A MetricSummary summarizes one metric over all scenarios and labels.
 type MetricSummary struct {
 	Name string `json:"name"`
 	Summary
 }
 
-// A Scenario is one scenario's comparison.
+// A Scenario is the verification result for one scenario.
 type Scenario struct {
-	Name         string        `json:"name"`
-	SpecSHA256   string        `json:"spec_sha256"`
-	Verdict      Verdict       `json:"verdict"`
-	Words        []string      `json:"words"` // what missed, and by how much
-	Plane        string        `json:"plane"` // that predicted
-	Replications int           `json:"replications"`
-	Draws        int           `json:"profile_draws"` // hardware profiles that the replications are of
-	Repetitions  int           `json:"repetitions"`
-	Partial      bool          `json:"partial,omitempty"`
-	Disturbed    []Disturbance `json:"disturbed,omitempty"`
-	Summary      Summary       `json:"summary"`
-	AdjustedP    result.Figure `json:"adjusted_p_value"` // of the coverage, by Holm over scenarios
-	Rows         []Row         `json:"rows"`
-	NotObserved  []Absence     `json:"not_observed,omitempty"`
-	Doubts       []string      `json:"doubts,omitempty"`   // what the scenario's files may mean instead (result.About)
-	Notes        []string      `json:"notes,omitempty"`    // what had a value far more often on one side
-	Warnings     []string      `json:"warnings,omitempty"` // of the measurement and of the prediction
-	Picture      *Picture      `json:"picture,omitempty"`  // what a report draws; nil in files of versions that did not keep it
+	Name         string             `json:"name"`
+	SpecSHA256   string             `json:"spec_sha256"`
+	Verdict      Verdict            `json:"verdict"`
+	Explanation  []string           `json:"words"` // sentences describing what missed, and by how much
+	Plane        string             `json:"plane"` // name of the model that made the prediction
+	Replications int                `json:"replications"`
+	ProfileDraws int                `json:"profile_draws"` // number of hardware profiles drawn for the replications
+	Repetitions  int                `json:"repetitions"`
+	Partial      bool               `json:"partial,omitempty"`
+	Disturbed    []Disturbance      `json:"disturbed,omitempty"`
+	Summary      Summary            `json:"summary"`
+	AdjustedP    result.Figure      `json:"adjusted_p_value"` // p-value of the coverage, Holm-adjusted over scenarios
+	Rows         []Row              `json:"rows"`
+	NotObserved  []UnobservedMetric `json:"not_observed,omitempty"`
+	Ambiguities  []string           `json:"doubts,omitempty"`   // possible misreadings of the scenario's files (see result.About)
+	Notes        []string           `json:"notes,omitempty"`    // metrics that had a value far more often on one side
+	Warnings     []string           `json:"warnings,omitempty"` // warnings from the measurement and the prediction
+	PlotData     *PlotData          `json:"picture,omitempty"`  // nil in files written by older versions
 }
 
-// An Absence is a metric that only one side observed, or none.
-type Absence struct {
+// An UnobservedMetric is a metric that the prediction, the measurement or both did not observe.
+type UnobservedMetric struct {
 	Metric string `json:"metric"`
-	Side   string `json:"side"` // that did not observe it: "predicted", "measured" or "both"
+	Side   string `json:"side"` // side without observations: "predicted", "measured" or "both"
 }
 
-// A Row is one value a repetition, predicted and measured.
+// A Row compares the prediction and the measurement of one statistic that has one value per
+// repetition.
 type Row struct {
-	Metric   string  `json:"metric"` // with labels
-	Column   string  `json:"column"` // "value", or "p50", "p99", "max", "mean" of a distribution; "share" of repetitions
+	Metric   string  `json:"metric"` // metric name, including labels
+	Column   string  `json:"column"` // "value"; "p50", "p99", "max" or "mean" for a distribution; "share" for a fraction of repetitions
 	Unit     string  `json:"unit"`
 	Kind     string  `json:"kind"`
 	Verdict  Verdict `json:"verdict"`
 	Counted  bool    `json:"counted"`
-	Reason   string  `json:"reason,omitempty"` // why it does not count
-	Observed int     `json:"observed"`         // replications that had a value
+	Reason   string  `json:"reason,omitempty"` // why the row is not counted
+	Observed int     `json:"observed"`         // number of replications that had a value
 
-	Median    result.Figure `json:"predicted_median"`
-	Low       result.Figure `json:"low"` // of the prediction interval
-	High      result.Figure `json:"high"`
-	Promised  result.Figure `json:"promised"` // coverage that the interval can promise
-	Quantiles []Quantile    `json:"predicted_quantiles"`
+	Median             result.Figure `json:"predicted_median"`
+	Low                result.Figure `json:"low"` // lower bound of the prediction interval
+	High               result.Figure `json:"high"`
+	GuaranteedCoverage result.Figure `json:"promised"` // minimum coverage that the sample size guarantees
+	Quantiles          []Quantile    `json:"predicted_quantiles"`
 
-	Measured       []result.Figure `json:"measured"` // a repetition each, null where it had nothing
+	Measured       []result.Figure `json:"measured"` // one value per repetition; null if not observed
 	MeasuredMedian result.Figure   `json:"measured_median"`
-	Values         int             `json:"values"` // measured
+	Values         int             `json:"values"` // number of measured values
 	Covered        int             `json:"covered"`
-	Missed         int             `json:"missed"` // further outside than the method's margin
+	Missed         int             `json:"missed"` // number of values outside the interval by more than Method.Margin
 
-	RelativeError result.Figure `json:"relative_error"`
-	Score         result.Figure `json:"score"`       // mean interval score, in the metric's unit
-	Reference     result.Figure `json:"reference"`   // the reference's
-	WidthRatio    result.Figure `json:"width_ratio"` // width over measured spread; null where nothing was spread
-	P             result.Figure `json:"p_value"`     // of the ranks of the measured values
-	AdjustedP     result.Figure `json:"adjusted_p_value"`
-	Words         string        `json:"words,omitempty"` // what missed
+	RelativeError  result.Figure `json:"relative_error"`
+	Score          result.Figure `json:"score"`       // mean interval score, in the metric's unit
+	ReferenceScore result.Figure `json:"reference"`   // mean interval score of the reference interval
+	WidthRatio     result.Figure `json:"width_ratio"` // interval width divided by measured spread; null if the spread is 0
+	P              result.Figure `json:"p_value"`     // p-value of the rank test on the measured values
+	AdjustedP      result.Figure `json:"adjusted_p_value"`
+	Explanation    string        `json:"words,omitempty"` // description of the miss, if any
 }
 
-// A Quantile is the value that the share P of the predicted samples does not exceed.
+// A Quantile is the value that a fraction P of the predicted samples does not exceed.
 type Quantile struct {
 	P     float64       `json:"p"`
 	Value result.Figure `json:"value"`
 }
 
-// A Calibration is where the hardware profile comes from.
+// A Calibration describes the origin of the hardware profile.
 type Calibration struct {
-	Profile    string   `json:"profile"`              // its name
-	Source     string   `json:"source"`               // "measured here", a file, ...
-	Draws      int      `json:"draws"`                // of the profile, for its error
-	Provenance []string `json:"provenance,omitempty"` // what it was fitted from, in lines
+	Profile    string   `json:"profile"`              // name of the hardware profile
+	Source     string   `json:"source"`               // origin of the profile, such as "measured here" or a file name
+	Draws      int      `json:"draws"`                // number of profiles drawn to represent calibration uncertainty
+	Provenance []string `json:"provenance,omitempty"` // lines describing the data that the profile was fitted to
 }
 
-// An Environment is what the measurement ran on.
+// An Environment describes the software on which the measurement ran.
 type Environment struct {
-	Kafka []string `json:"kafka,omitempty"` // releases
-	Image string   `json:"image,omitempty"` // of the containers, where one was named
+	Kafka []string `json:"kafka,omitempty"` // Kafka versions
+	Image string   `json:"image,omitempty"` // container image, if one was specified
 }
 
 // Exit codes of a verification (docs/contract.md).
@@ -190,7 +191,7 @@ const (
 	exitFailed       = 99
 )
 
-// ExitCode is the exit code that the verdict calls for.
+// ExitCode returns the process exit code for the verdict.
 func (v *Verification) ExitCode() int {
 	switch v.Verdict {
 	case Pass:
@@ -202,7 +203,7 @@ func (v *Verification) ExitCode() int {
 	return exitInconclusive
 }
 
-// WriteJSON writes the verification; equal ones give equal bytes.
+// WriteJSON writes the verification as JSON. Equal verifications produce identical bytes.
 func (v *Verification) WriteJSON(w io.Writer) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
@@ -213,7 +214,7 @@ func (v *Verification) WriteJSON(w io.Writer) error {
 	return nil
 }
 
-// Read reads what WriteJSON wrote. Members that it does not know are skipped.
+// Read decodes a verification written by WriteJSON. It ignores unknown fields.
 func Read(r io.Reader) (*Verification, error) {
 	decoder := json.NewDecoder(r)
 	var v Verification

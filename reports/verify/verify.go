@@ -10,103 +10,103 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// resamples is how often the law of misses is drawn: P of 1 % is then known to
-// 0.14 %.
-const resamples = 5000
+// defaultResamples is the number of resamples of the null distribution of misses. It gives a
+// p-value of 1 % a standard error of 0.14 %.
+const defaultResamples = 5000
 
-// Compare holds every input's prediction against its measurement, and all of
-// them together. Equal inputs give equal results. It returns an error if the
-// Sets of an input are not of one scenario, or if a scenario comes twice.
+// Compare tests each input's prediction against its measurement, and all inputs pooled. The result
+// is deterministic. It returns an error if an input's Sets belong to different scenarios or if a
+// scenario appears twice.
 func Compare(inputs []Input) (*Verification, error) {
-	j, err := compareWith(inputs, resamples)
+	j, err := newComparison(inputs, defaultResamples)
 	if err != nil {
 		return nil, err
 	}
-	return j.verification(resamples), nil
+	return j.buildVerification(defaultResamples), nil
 }
 
-// AsGate is Compare, but judged by everything together alone: whether intervals
-// cover at least this share of what is measured, above 0 and at most 0.95. A scenario or
-// a row that misses is told and fails nothing. It is the verdict of a gate, which has to
-// hold for a model that is as right as it was, and to fail for one that is not.
-func AsGate(inputs []Input, covered float64) (*Verification, error) {
-	if !(covered > 0 && covered <= confidence) {
-		panic(fmt.Sprintf("compare: a gate at a coverage of %g", covered))
+// CompareAsGate is like Compare, but the verdict depends only on whether the pooled coverage is at
+// least minCoverage, which must be above 0 and at most 0.95. Scenarios and rows that miss are
+// reported but do not cause a failure. It is meant as a regression gate, which passes while the
+// model is as accurate as before and fails when it gets worse.
+func CompareAsGate(inputs []Input, minCoverage float64) (*Verification, error) {
+	if !(minCoverage > 0 && minCoverage <= confidence) {
+		panic(fmt.Sprintf("compare: a gate at a coverage of %g", minCoverage))
 	}
-	return asGate(inputs, covered, resamples)
+	return compareAsGate(inputs, minCoverage, defaultResamples)
 }
 
-func asGate(inputs []Input, covered float64, resamples int) (*Verification, error) {
-	j, err := compareWith(inputs, resamples)
+func compareAsGate(inputs []Input, minCoverage float64, resamples int) (*Verification, error) {
+	j, err := newComparison(inputs, resamples)
 	if err != nil {
 		return nil, err
 	}
-	v := j.verification(resamples)
-	v.Gate = j.gate(covered, v.Pooled, resamples)
-	v.judge()
+	v := j.buildVerification(resamples)
+	v.Gate = j.evaluateGate(minCoverage, v.Pooled, resamples)
+	v.assignVerdict()
 	return v, nil
 }
 
-func compareWith(inputs []Input, resamples int) (*judgement, error) {
+func newComparison(inputs []Input, resamples int) (*comparison, error) {
 	var all []*comparedScenario
 	for i := range inputs {
 		in := &inputs[i]
-		if err := in.check(); err != nil {
+		if err := in.validate(); err != nil {
 			return nil, err
 		}
 		if slices.ContainsFunc(all, func(s *comparedScenario) bool { return s.in.Measured.Scenario == in.Measured.Scenario }) {
 			return nil, fmt.Errorf("the scenario %s is here twice", in.Measured.Scenario)
 		}
-		all = append(all, newScenario(in, resamples))
+		all = append(all, newComparedScenario(in, resamples))
 	}
-	return &judgement{scenarios: all, pooled: newNull(alpha, resamples), metrics: map[string]null{}}, nil
+	return &comparison{scenarios: all, pooledMissDist: newNullDistribution(alpha, resamples), missDistByMetric: map[string]nullDistribution{}}, nil
 }
 
-// A comparedScenario is one input while it is being compared.
+// A comparedScenario holds the intermediate results for one Input during a comparison.
 type comparedScenario struct {
-	in       *Input
-	rows     []*row
-	absent   []Absence
-	law      null
-	byMetric map[string]null
+	in               *Input
+	rows             []*row
+	absent           []UnobservedMetric
+	missDist         nullDistribution
+	missDistByMetric map[string]nullDistribution
 }
 
-func newScenario(in *Input, resamples int) *comparedScenario {
+func newComparedScenario(in *Input, resamples int) *comparedScenario {
 	s := &comparedScenario{in: in}
-	s.rows, s.absent = gather(in)
+	s.rows, s.absent = buildRows(in)
 	seed := in.Predicted[0].Seed
 	var counted []*row
 	for _, r := range s.rows {
-		r.rank(seed, in.Measured.Scenario)
-		r.predict()
-		r.score()
-		r.test()
-		known, _ := scenario.MetricByName(r.base)
-		r.place(counted, known)
+		r.computeRanks(seed, in.Measured.Scenario)
+		r.computeInterval()
+		r.computeScores()
+		r.computeRankPValue()
+		metric, _ := scenario.MetricByName(r.baseName)
+		r.decideIfCounted(counted, metric)
 		if r.Counted {
 			counted = append(counted, r)
 		}
 	}
 	s.rows = append(s.rows, s.lossRows()...)
-	s.law, s.byMetric = s.nulls(alpha, resamples, seed)
+	s.missDist, s.missDistByMetric = s.sampleNullDistributions(alpha, resamples, seed)
 	return s
 }
 
-// enough reports whether there are repetitions and replications to judge by.
-func (s *comparedScenario) enough() bool {
-	return s.in.Measured.Replications >= leastRepetitions &&
+// hasEnoughData reports whether the scenario has enough repetitions and replications for a verdict.
+func (s *comparedScenario) hasEnoughData() bool {
+	return s.in.Measured.Replications >= minRepetitions &&
 		slices.ContainsFunc(s.rows, func(r *row) bool { return r.Counted })
 }
 
-// counted are the rows that count, of those scenarios that can be judged.
-func counted(all []*comparedScenario, which func(*row) bool) []*row {
+// countedRows returns the counted rows that satisfy include, from the scenarios with enough data.
+func countedRows(all []*comparedScenario, include func(*row) bool) []*row {
 	var rows []*row
 	for _, s := range all {
-		if !s.enough() {
+		if !s.hasEnoughData() {
 			continue
 		}
 		for _, r := range s.rows {
-			if r.Counted && which(r) {
+			if r.Counted && include(r) {
 				rows = append(rows, r)
 			}
 		}
@@ -114,9 +114,9 @@ func counted(all []*comparedScenario, which func(*row) bool) []*row {
 	return rows
 }
 
-// summarize sums rows up against the law of their misses.
-func summarize(rows []*row, law null, level float64) Summary {
-	s := Summary{Rows: len(rows), Share: result.NoFigure()}
+// summarize aggregates rows and tests their number of misses against its null distribution.
+func summarize(rows []*row, missDist nullDistribution, level float64) Summary {
+	s := Summary{Rows: len(rows), Coverage: result.UnknownFigure()}
 	var errors, scores, widths []float64
 	for _, r := range rows {
 		s.Values += r.Values
@@ -124,43 +124,44 @@ func summarize(rows []*row, law null, level float64) Summary {
 		if e := float64(r.RelativeError); !math.IsNaN(e) {
 			errors = append(errors, e)
 		}
-		if r.Reference > 0 {
-			scores = append(scores, float64(r.Score/r.Reference))
+		if r.ReferenceScore > 0 {
+			scores = append(scores, float64(r.Score/r.ReferenceScore))
 		}
-		if !math.IsNaN(r.width) {
-			widths = append(widths, r.width)
+		if !math.IsNaN(r.widthRatio) {
+			widths = append(widths, r.widthRatio)
 		}
 	}
 	if s.Values > 0 {
-		s.Share = result.Figure(float64(s.Covered) / float64(s.Values))
-		s.LeastCovered = law.leastCovered(s.Values, level)
+		s.Coverage = result.Figure(float64(s.Covered) / float64(s.Values))
+		s.MinCovered = missDist.minCovered(s.Values, level)
 	}
-	s.P = result.Figure(law.p(s.Values, s.Values-s.Covered))
+	s.P = result.Figure(missDist.pValue(s.Values, s.Values-s.Covered))
 	mean := 0.0
 	for _, v := range scores {
 		mean += v
 	}
-	s.ScoreRatio = result.Figure(mean / float64(len(scores))) // NaN of none
+	s.ScoreRatio = result.Figure(mean / float64(len(scores))) // NaN if there are no scores
 	s.RelativeError, s.ScoreMedian, s.WidthRatio = finiteMedian(errors), finiteMedian(scores), finiteMedian(widths)
 	return s
 }
 
-// finiteMedian is the median, NaN of nothing and where it is infinite.
+// finiteMedian returns the median of values, or NaN if values is empty or the median is infinite.
 func finiteMedian(values []float64) result.Figure {
 	slices.Sort(values)
 	m := stats.Median(values)
 	if math.IsInf(m, 0) {
-		return result.NoFigure()
+		return result.UnknownFigure()
 	}
 	return result.Figure(m)
 }
 
-// undisturbed is the coverage without disturbed repetitions, nil if none is.
-func undisturbed(all []*comparedScenario) *Share {
-	var share Share
+// undisturbedCoverage returns the coverage excluding disturbed repetitions, or nil if none was
+// disturbed.
+func undisturbedCoverage(all []*comparedScenario) *CoverageCount {
+	var share CoverageCount
 	disturbed := false
 	for _, s := range all {
-		for _, r := range counted([]*comparedScenario{s}, every) {
+		for _, r := range countedRows([]*comparedScenario{s}, anyRow) {
 			disturbed = disturbed || len(s.in.Disturbed) > 0
 			share.add(r, s.in.Disturbed)
 		}
@@ -171,10 +172,10 @@ func undisturbed(all []*comparedScenario) *Share {
 	return &share
 }
 
-// add counts a row's values but for those of the repetitions that are left out.
-func (s *Share) add(r *row, without []Disturbance) {
+// add counts a row's measured and covered values, skipping the excluded repetitions.
+func (s *CoverageCount) add(r *row, excluded []Disturbance) {
 	for i, v := range r.measured {
-		if math.IsNaN(v) || slices.ContainsFunc(without, func(d Disturbance) bool { return d.Repetition == i+1 }) {
+		if math.IsNaN(v) || slices.ContainsFunc(excluded, func(d Disturbance) bool { return d.Repetition == i+1 }) {
 			continue
 		}
 		s.Values++

@@ -14,71 +14,71 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A trial is a verification of made-up scenarios.
-type trial struct {
-	scenarios, repetitions, draws int
-	predicted, measured           law
-	wrong                         int // scenarios that are measured by another law: measured
+// A syntheticStudy describes a verification of generated scenarios.
+type syntheticStudy struct {
+	scenarios, repetitions, profileDraws int
+	predicted, measured                  metricGenerator
+	wrongScenarios                       int // number of scenarios whose measurements come from the measured generator
 }
 
-// inputs are those of one verification, with seeds of its own. The scenarios that are
-// not wrong are measured as they are predicted.
-func (c *trial) inputs(t *testing.T, n int) (inputs []Input) {
+// inputs generates the inputs of the n-th verification, with seeds derived from n. Except in the
+// wrong scenarios, measurements come from the same generator as predictions.
+func (c *syntheticStudy) inputs(t *testing.T, n int) (inputs []Input) {
 	t.Helper()
 	for s := range c.scenarios {
-		seed := rng.Derive(uint64(n), uint64(s))
+		seed := rng.DeriveSeed(uint64(n), uint64(s))
 		measured := c.predicted
-		if s < c.wrong {
+		if s < c.wrongScenarios {
 			measured = c.measured
 		}
 		name := fmt.Sprintf("scenario-%d", s)
-		in := Input{Measured: named(draw(t, result.Measured, rng.Derive(seed, 1000), c.repetitions, measured), name)}
-		for d := range c.draws {
-			in.Predicted = append(in.Predicted, named(draw(t, result.Simulated, rng.Derive(seed, uint64(d)), 400/c.draws, c.predicted), name))
+		in := Input{Measured: withScenarioName(generateSet(t, result.Measured, rng.DeriveSeed(seed, 1000), c.repetitions, measured), name)}
+		for d := range c.profileDraws {
+			in.Predicted = append(in.Predicted, withScenarioName(generateSet(t, result.Simulated, rng.DeriveSeed(seed, uint64(d)), 400/c.profileDraws, c.predicted), name))
 		}
 		inputs = append(inputs, in)
 	}
 	return inputs
 }
 
-// verification verifies once.
-func (c *trial) verification(t *testing.T, n int) *Verification {
+// verify runs the n-th verification.
+func (c *syntheticStudy) verify(t *testing.T, n int) *Verification {
 	t.Helper()
-	j, err := compareWith(c.inputs(t, n), 1000)
+	j, err := newComparison(c.inputs(t, n), 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return j.verification(1000)
+	return j.buildVerification(1000)
 }
 
-// pooled verifies once, judged by everything together alone.
-func (c *trial) pooled(t *testing.T, n int, covered float64) *Verification {
+// verifyAsGate runs the n-th verification as a gate on the pooled coverage.
+func (c *syntheticStudy) verifyAsGate(t *testing.T, n int, minCoverage float64) *Verification {
 	t.Helper()
-	v, err := asGate(c.inputs(t, n), covered, 1000)
+	v, err := compareAsGate(c.inputs(t, n), minCoverage, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return v
 }
 
-// passes counts how many of a number of verifications pass.
-func (c *trial) passes(t *testing.T, trials int) int {
+// countPasses runs the given number of verifications and returns how many pass.
+func (c *syntheticStudy) countPasses(t *testing.T, trials int) int {
 	t.Helper()
 	passed := 0
 	for n := range trials {
-		if c.verification(t, n).Verdict == Pass {
+		if c.verify(t, n).Verdict == Pass {
 			passed++
 		}
 	}
 	return passed
 }
 
-// onMachine is a law whose latencies and stalls depend on the machine: by a
-// factor that all repetitions share and that spreads as much as given.
-func onMachine(spread float64) law {
+// machineDependentGenerator scales latencies and lag by a lognormal factor that all repetitions of
+// a Set share. spread is the standard deviation of the factor's logarithm.
+func machineDependentGenerator(spread float64) metricGenerator {
 	return func(machine, s *rng.Stream) map[string][]float64 {
 		factor := math.Exp(spread * machine.Norm())
-		values := failover(9)(machine, s)
+		values := failoverGenerator(9)(machine, s)
 		for _, name := range []string{"produce.latency", "delivery.latency", "lag.records"} {
 			for i := range values[name] {
 				values[name][i] *= factor
@@ -88,26 +88,26 @@ func onMachine(spread float64) law {
 	}
 }
 
-// TestRightModelsPass: at most one in 20 right models fails. What fails just so often fails more
-// often than is allowed here in one test of a thousand.
-func TestRightModelsPass(t *testing.T) {
-	effort.Slow(t)
+// TestCorrectModelsPass checks that at most 5 % of correct models fail. At a failure rate of
+// exactly 5 %, this test would fail once in a thousand runs.
+func TestCorrectModelsPass(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	trials := effort.Choose(0, 25, 400)
+	trials := effort.ByTestMode(0, 25, 400)
 	allowed := 0
 	for (distuv.Binomial{N: float64(trials), P: 0.05}).CDF(float64(allowed)) < 0.999 {
 		allowed++
 	}
-	for name, c := range map[string]trial{
-		"one scenario, two repetitions":      {scenarios: 1, repetitions: 2, draws: 1, predicted: failover(9)},
-		"one scenario, ten repetitions":      {scenarios: 1, repetitions: 10, draws: 1, predicted: failover(9)},
-		"six scenarios, two repetitions":     {scenarios: 6, repetitions: 2, draws: 1, predicted: failover(9)},
-		"the machine is known to 30 %":       {scenarios: 1, repetitions: 3, draws: 40, predicted: onMachine(0.3)},
-		"hardly more than the machine's law": {scenarios: 1, repetitions: 3, draws: 40, predicted: onMachine(3)},
+	for name, c := range map[string]syntheticStudy{
+		"one scenario, two repetitions":      {scenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(9)},
+		"one scenario, ten repetitions":      {scenarios: 1, repetitions: 10, profileDraws: 1, predicted: failoverGenerator(9)},
+		"six scenarios, two repetitions":     {scenarios: 6, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(9)},
+		"the machine is known to 30 %":       {scenarios: 1, repetitions: 3, profileDraws: 40, predicted: machineDependentGenerator(0.3)},
+		"hardly more than the machine's law": {scenarios: 1, repetitions: 3, profileDraws: 40, predicted: machineDependentGenerator(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			n := trials - c.passes(t, trials)
+			n := trials - c.countPasses(t, trials)
 			t.Logf("%d of %d failed, %d are allowed", n, trials, allowed)
 			if n > allowed {
 				t.Error("more than one in 20 right models fails")
@@ -116,46 +116,46 @@ func TestRightModelsPass(t *testing.T) {
 	}
 }
 
-// TestWrongModelsFail: a session timeout of 6 s instead of 9 s moves the failover
-// by 3 s, out of everything that was predicted. Each one fails.
+// TestWrongModelsFail predicts with a session timeout of 6 s instead of 9 s, which puts the
+// measured failover 3 s later, outside the predicted range. Every such verification must fail.
 func TestWrongModelsFail(t *testing.T) {
-	effort.Slow(t)
+	effort.SkipIfShort(t)
 	t.Parallel()
-	for name, c := range map[string]trial{
-		"two repetitions":                        {scenarios: 1, wrong: 1, repetitions: 2, draws: 1, predicted: failover(6), measured: failover(9)},
-		"six scenarios":                          {scenarios: 6, wrong: 6, repetitions: 2, draws: 1, predicted: failover(6), measured: failover(9)},
-		"one of six":                             {scenarios: 6, wrong: 1, repetitions: 2, draws: 1, predicted: failover(6), measured: failover(9)},
-		"one of 20, five repetitions":            {scenarios: 20, wrong: 1, repetitions: 5, draws: 1, predicted: failover(6), measured: failover(9)},
-		"the same where latencies are uncertain": {scenarios: 1, wrong: 1, repetitions: 2, draws: 40, predicted: onMachine(0.3), measured: failover(12)},
+	for name, c := range map[string]syntheticStudy{
+		"two repetitions":                        {scenarios: 1, wrongScenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"six scenarios":                          {scenarios: 6, wrongScenarios: 6, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"one of six":                             {scenarios: 6, wrongScenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"one of 20, five repetitions":            {scenarios: 20, wrongScenarios: 1, repetitions: 5, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
+		"the same where latencies are uncertain": {scenarios: 1, wrongScenarios: 1, repetitions: 2, profileDraws: 40, predicted: machineDependentGenerator(0.3), measured: failoverGenerator(12)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			trials := effort.Choose(0, 15, 30)
+			trials := effort.ByTestMode(0, 15, 30)
 			if c.scenarios == 20 {
 				trials = 5
 			}
-			if n := c.passes(t, trials); n > 0 {
+			if n := c.countPasses(t, trials); n > 0 {
 				t.Errorf("%d of %d wrong models passed", n, trials)
 			}
 		})
 	}
 }
 
-// TestProfilesWithoutTheirErrorFail shows what the draws are for: a machine that
-// is known to 30 % and taken as exact is not predicted.
-func TestProfilesWithoutTheirErrorFail(t *testing.T) {
+// TestIgnoringCalibrationUncertaintyFails shows why profiles are drawn: verification fails if a
+// machine that is known only to 30 % is treated as exact.
+func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 	t.Parallel()
-	c := trial{scenarios: 1, repetitions: 5, draws: 1, predicted: onMachine(0.3)}
-	trials := effort.Choose(0, 15, 30)
-	if n := c.passes(t, trials); n > trials/2 {
+	c := syntheticStudy{scenarios: 1, repetitions: 5, profileDraws: 1, predicted: machineDependentGenerator(0.3)}
+	trials := effort.ByTestMode(0, 15, 30)
+	if n := c.countPasses(t, trials); n > trials/2 {
 		t.Errorf("%d of %d passed although the prediction is of another machine", n, trials)
 	}
 }
 
-func TestWrongScenarioIsNamed(t *testing.T) {
+func TestExplanationNamesFailedScenario(t *testing.T) {
 	t.Parallel()
-	c := trial{scenarios: 3, wrong: 1, repetitions: 2, draws: 1, predicted: failover(6), measured: failover(9)}
-	v := c.verification(t, 1)
+	c := syntheticStudy{scenarios: 3, wrongScenarios: 1, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
+	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Errorf("exit code %d, want 99", v.ExitCode())
 	}
@@ -168,74 +168,74 @@ func TestWrongScenarioIsNamed(t *testing.T) {
 			t.Errorf("%s: %s, want %s", v.Scenarios[i].Name, v.Scenarios[i].Verdict, want)
 		}
 	}
-	if words := strings.Join(v.Words, " "); !strings.Contains(words, "Failed: scenario-0.") {
-		t.Errorf("the words do not name it: %s", words)
+	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Failed: scenario-0.") {
+		t.Errorf("the words do not name it: %s", explanation)
 	}
-	first := v.Scenarios[0].Words[0] + v.Scenarios[0].Words[1]
-	if !strings.Contains(first, "s predicted") || !strings.Contains(strings.Join(v.Scenarios[0].Words, " "), "Grossly off: leader.failover p50: ") {
-		t.Errorf("the words do not say what is off: %q", v.Scenarios[0].Words)
+	first := v.Scenarios[0].Explanation[0] + v.Scenarios[0].Explanation[1]
+	if !strings.Contains(first, "s predicted") || !strings.Contains(strings.Join(v.Scenarios[0].Explanation, " "), "Grossly off: leader.failover p50: ") {
+		t.Errorf("the words do not say what is off: %q", v.Scenarios[0].Explanation)
 	}
 }
 
-// TestPooledJudgesEverythingTogether: one metric that is grossly off in one of 20 scenarios fails a
-// verification and not the coverage of everything; six of six fail both; and the words
-// still name what is off.
-func TestPooledJudgesEverythingTogether(t *testing.T) {
-	effort.Slow(t)
+// TestGateUsesOnlyPooledCoverage checks that a gross miss of one metric in one of 20 scenarios
+// fails a verification but not a gate, that six wrong scenarios out of six fail the gate too, and
+// that the explanation still names the failed scenario.
+func TestGateUsesOnlyPooledCoverage(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	offInOneRow := func(machine, s *rng.Stream) map[string][]float64 {
-		values := failover(9)(machine, s)
+		values := failoverGenerator(9)(machine, s)
 		for i := range values["lag.records"] {
 			values["lag.records"][i] *= 100
 		}
 		return values
 	}
-	c := trial{scenarios: 20, wrong: 1, repetitions: 5, draws: 1, predicted: failover(9), measured: offInOneRow}
-	v := c.verification(t, 1)
+	c := syntheticStudy{scenarios: 20, wrongScenarios: 1, repetitions: 5, profileDraws: 1, predicted: failoverGenerator(9), measured: offInOneRow}
+	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Fatalf("exit code %d, want 99", v.ExitCode())
 	}
-	v = c.pooled(t, 1, 0.95)
-	words := strings.Join(v.Words, " ")
-	if v.ExitCode() != 0 || !strings.Contains(words, "Judged by everything together alone") || !strings.Contains(words, "Failed: scenario-0.") {
-		t.Errorf("exit code %d, want 0; the words are %q", v.ExitCode(), words)
+	v = c.verifyAsGate(t, 1, 0.95)
+	explanation := strings.Join(v.Explanation, " ")
+	if v.ExitCode() != 0 || !strings.Contains(explanation, "Judged by everything together alone") || !strings.Contains(explanation, "Failed: scenario-0.") {
+		t.Errorf("exit code %d, want 0; the words are %q", v.ExitCode(), explanation)
 	}
-	c = trial{scenarios: 6, wrong: 6, repetitions: 2, draws: 1, predicted: failover(6), measured: failover(9)}
+	c = syntheticStudy{scenarios: 6, wrongScenarios: 6, repetitions: 2, profileDraws: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
 	for _, covered := range []float64{0.95, 0.8} {
-		if v = c.pooled(t, 1, covered); v.ExitCode() != 99 {
+		if v = c.verifyAsGate(t, 1, covered); v.ExitCode() != 99 {
 			t.Errorf("a wrong model at %g: exit code %d, want 99", covered, v.ExitCode())
 		}
 	}
-	c = trial{scenarios: 1, repetitions: 1, draws: 1, predicted: failover(9)}
-	if v = c.pooled(t, 1, 0.95); v.ExitCode() != 98 {
+	c = syntheticStudy{scenarios: 1, repetitions: 1, profileDraws: 1, predicted: failoverGenerator(9)}
+	if v = c.verifyAsGate(t, 1, 0.95); v.ExitCode() != 98 {
 		t.Errorf("a single repetition: exit code %d, want 98", v.ExitCode())
 	}
 }
 
-// TestPooledAsksForTheCoverageThatItIsTold: machines that differ by 15 % from the
-// one that is predicted miss more than one value in twenty and fewer than one in five.
-func TestPooledAsksForTheCoverageThatItIsTold(t *testing.T) {
-	effort.Slow(t)
+// TestGateAppliesRequestedCoverage uses machines that differ from the predicted one by 15 %, which
+// gives a coverage between 80 % and 95 %.
+func TestGateAppliesRequestedCoverage(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	trials := 10
 	strict, loose := 0, 0
 	for n := range trials {
-		c := trial{scenarios: 8, wrong: 8, repetitions: 2, draws: 1, predicted: onMachine(0), measured: onMachine(0.15)}
-		if c.pooled(t, n, 0.95).Verdict == Pass {
+		c := syntheticStudy{scenarios: 8, wrongScenarios: 8, repetitions: 2, profileDraws: 1, predicted: machineDependentGenerator(0), measured: machineDependentGenerator(0.15)}
+		if c.verifyAsGate(t, n, 0.95).Verdict == Pass {
 			strict++
 		}
-		if c.pooled(t, n, 0.8).Verdict == Pass {
+		if c.verifyAsGate(t, n, 0.8).Verdict == Pass {
 			loose++
 		}
 	}
-	// Seen: 2 and 10 of 10.
+	// With these seeds, 2 of 10 pass the strict gate and all 10 pass the loose one.
 	if strict > trials/2 || loose < trials-1 {
 		t.Errorf("of %d verifications %d pass at 95 %% and %d at 80 %%", trials, strict, loose)
 	}
 }
 
-// one verifies one scenario of given samples.
-func one(t *testing.T, predicted, measured map[string][][]float64) *Verification {
+// verifySamples verifies a single scenario with the given samples.
+func verifySamples(t *testing.T, predicted, measured map[string][][]float64) *Verification {
 	t.Helper()
 	n, m := 0, 0
 	for _, values := range predicted {
@@ -245,8 +245,8 @@ func one(t *testing.T, predicted, measured map[string][][]float64) *Verification
 		m = len(values[0])
 	}
 	v, err := Compare([]Input{{
-		Predicted: []*result.Set{setOf(t, result.Simulated, 1, n, predicted)},
-		Measured:  setOf(t, result.Measured, 1, m, measured),
+		Predicted: []*result.Set{newSetFromSamples(t, result.Simulated, 1, n, predicted)},
+		Measured:  newSetFromSamples(t, result.Measured, 1, m, measured),
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -254,11 +254,11 @@ func one(t *testing.T, predicted, measured map[string][][]float64) *Verification
 	return v
 }
 
-// constants are n times the same value, as one column.
-func constants(v float64, n int) [][]float64 { return [][]float64{slices.Repeat([]float64{v}, n)} }
+// constantColumn returns one column with n copies of v.
+func constantColumn(v float64, n int) [][]float64 { return [][]float64{slices.Repeat([]float64{v}, n)} }
 
-// ramp is from, from+1, ..., n values of one column.
-func ramp(from float64, n int) [][]float64 {
+// rampColumn returns one column with the n values from, from+1, and so on.
+func rampColumn(from float64, n int) [][]float64 {
 	values := make([]float64, n)
 	for i := range values {
 		values[i] = from + float64(i)
@@ -266,8 +266,8 @@ func ramp(from float64, n int) [][]float64 {
 	return [][]float64{values}
 }
 
-// rowOf finds a row.
-func rowOf(t *testing.T, v *Verification, title string) *Row {
+// findRow returns the first scenario's row with the given title.
+func findRow(t *testing.T, v *Verification, title string) *Row {
 	t.Helper()
 	for i := range v.Scenarios[0].Rows {
 		if r := &v.Scenarios[0].Rows[i]; r.Title() == title {
@@ -278,9 +278,8 @@ func rowOf(t *testing.T, v *Verification, title string) *Row {
 	return nil
 }
 
-// TestConstantPredictions: what every replication predicts alike does not count
-// where it came true, does where it did not, and is grossly wrong when several
-// repetitions say so.
+// TestConstantPredictions checks that a constant prediction is not counted if the measurement
+// agrees, is counted if it disagrees, and fails if several repetitions disagree.
 func TestConstantPredictions(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -296,9 +295,9 @@ func TestConstantPredictions(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := one(t, map[string][][]float64{"records.lost.acked": constants(0, 400), "produce.stall": ramp(1, 400)},
+			v := verifySamples(t, map[string][][]float64{"records.lost.acked": constantColumn(0, 400), "produce.stall": rampColumn(1, 400)},
 				map[string][][]float64{"records.lost.acked": {c.measured}, "produce.stall": {{100, 200, 300}}})
-			r := rowOf(t, v, "records.lost.acked")
+			r := findRow(t, v, "records.lost.acked")
 			if r.Low != 0 || r.High != 0 {
 				t.Errorf("the interval is %v to %v, want 0 alone", r.Low, r.High)
 			}
@@ -309,18 +308,18 @@ func TestConstantPredictions(t *testing.T) {
 	}
 }
 
-func TestTheSameNumberCountsOnce(t *testing.T) {
+func TestDuplicateRowsAreCountedOnce(t *testing.T) {
 	t.Parallel()
 	same := map[string][][]float64{}
 	measured := map[string][][]float64{}
 	for _, name := range []string{"produce.stall", "produce.stall{topic=events}", "leaderless.time"} {
-		same[name], measured[name] = ramp(1, 100), [][]float64{{20, 30}}
+		same[name], measured[name] = rampColumn(1, 100), [][]float64{{20, 30}}
 	}
-	same["produce.stall{topic=other}"], measured["produce.stall{topic=other}"] = ramp(1, 100), [][]float64{{20, 31}}
-	distribution := ramp(1, 100)[0]
+	same["produce.stall{topic=other}"], measured["produce.stall{topic=other}"] = rampColumn(1, 100), [][]float64{{20, 31}}
+	distribution := rampColumn(1, 100)[0]
 	same["leader.failover"] = [][]float64{distribution, distribution, distribution, distribution}
 	measured["leader.failover"] = [][]float64{{40, 50}, {40, 50}, {40, 50}, {40, 51}}
-	v := one(t, same, measured)
+	v := verifySamples(t, same, measured)
 	var got []string
 	for _, r := range v.Scenarios[0].Rows {
 		if r.Counted {
@@ -331,7 +330,7 @@ func TestTheSameNumberCountsOnce(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("counted %v, want %v", got, want)
 	}
-	if r := rowOf(t, v, "leaderless.time"); r.Reason != "the same number as produce.stall" {
+	if r := findRow(t, v, "leaderless.time"); r.Reason != "the same number as produce.stall" {
 		t.Errorf("the reason is %q", r.Reason)
 	}
 	if v.Pooled.Values != 8 || v.Pooled.Rows != 4 {
@@ -339,20 +338,20 @@ func TestTheSameNumberCountsOnce(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotComparedOrNotObserved(t *testing.T) {
+func TestInformationalAndUnobservedMetricsAreNotCounted(t *testing.T) {
 	t.Parallel()
-	never := constants(math.NaN(), 100)
-	v := one(t, map[string][][]float64{
-		"produce.stall": ramp(1, 100), "lag.drain": never, "rebalance.pause": ramp(1, 100), "under_min_isr.time": ramp(0, 100),
-		"loss.bound.acked": ramp(1, 100), "durability.acked.nines": ramp(1, 100), "durability.acked": ramp(1, 100),
-		"loss.probability": constants(0, 100), "leaderless.time": {append(slices.Repeat([]float64{math.NaN()}, 70), ramp(1, 30)[0]...)},
+	never := constantColumn(math.NaN(), 100)
+	v := verifySamples(t, map[string][][]float64{
+		"produce.stall": rampColumn(1, 100), "lag.drain": never, "rebalance.pause": rampColumn(1, 100), "under_min_isr.time": rampColumn(0, 100),
+		"loss.bound.acked": rampColumn(1, 100), "durability.acked.nines": rampColumn(1, 100), "durability.acked": rampColumn(1, 100),
+		"loss.probability": constantColumn(0, 100), "leaderless.time": {append(slices.Repeat([]float64{math.NaN()}, 70), rampColumn(1, 30)[0]...)},
 	}, map[string][][]float64{
-		"produce.stall": {{50, math.NaN(), 60}}, "lag.drain": {{1, 2, 3}}, "rebalance.pause": constants(math.NaN(), 3),
+		"produce.stall": {{50, math.NaN(), 60}}, "lag.drain": {{1, 2, 3}}, "rebalance.pause": constantColumn(math.NaN(), 3),
 		"loss.bound.acked": {{1, 2, 3}}, "durability.acked.nines": {{1, 2, 3}}, "durability.acked": {{1, 2, 3}},
 		"loss.probability": {{0, 1, 1}}, "leaderless.time": {{1, 2, 3}},
 	})
 	s := &v.Scenarios[0]
-	want := []Absence{{"under_min_isr.time", "measured"}, {"lag.drain", "predicted"}, {"rebalance.pause", "measured"}}
+	want := []UnobservedMetric{{"under_min_isr.time", "measured"}, {"lag.drain", "predicted"}, {"rebalance.pause", "measured"}}
 	if !slices.Equal(s.NotObserved, want) {
 		t.Errorf("not observed: %v, want %v", s.NotObserved, want)
 	}
@@ -364,42 +363,42 @@ func TestWhatIsNotComparedOrNotObserved(t *testing.T) {
 			t.Errorf("%s: counted %v (%s)", r.Title(), r.Counted, r.Reason)
 		}
 	}
-	if r := rowOf(t, v, "produce.stall"); r.Values != 2 || len(r.Measured) != 3 || r.Measured[1].Known() {
+	if r := findRow(t, v, "produce.stall"); r.Values != 2 || len(r.Measured) != 3 || r.Measured[1].Known() {
 		t.Errorf("produce.stall has %d values: %v", r.Values, r.Measured)
 	}
-	if r := rowOf(t, v, "leaderless.time"); r.Reason != "too few runs observed it" {
+	if r := findRow(t, v, "leaderless.time"); r.Reason != "too few runs observed it" {
 		t.Errorf("leaderless.time does not count because: %q", r.Reason)
 	}
-	// None of 100 runs lost anything, two of three repetitions did.
-	if r := rowOf(t, v, "loss.probability share"); r.Median != 0 || math.Abs(float64(r.MeasuredMedian)-2./3) > 1e-12 || r.Covered != 0 {
+	// None of the 100 replications lost records, but two of the three repetitions did.
+	if r := findRow(t, v, "loss.probability share"); r.Median != 0 || math.Abs(float64(r.MeasuredMedian)-2./3) > 1e-12 || r.Covered != 0 {
 		t.Errorf("loss.probability: %v predicted, %v measured, covered %d", r.Median, r.MeasuredMedian, r.Covered)
 	}
 	notes := strings.Join(s.Notes, " ")
-	for _, words := range []string{
+	for _, explanation := range []string{
 		"lag.drain had a value in 0 of 100 runs and in 3 of 3 repetitions.",
 		"rebalance.pause had a value in 100 of 100 runs and in 0 of 3 repetitions.",
 	} {
-		if !strings.Contains(notes, words) {
-			t.Errorf("nobody says: %s\n%s", words, notes)
+		if !strings.Contains(notes, explanation) {
+			t.Errorf("nobody says: %s\n%s", explanation, notes)
 		}
 	}
 }
 
-func TestTooFewAreNoData(t *testing.T) {
+func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name                      string
 		replications, repetitions int
-		words                     string
+		explanation               string
 	}{
 		{"one repetition", 400, 1, "No data: 1 repetition; at least 2 are needed, because a single one cannot be told from a mishap."},
 		{"38 runs", 38, 5, "No data: 38 runs; at least 39 are needed for an interval of 95 %."},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := one(t, map[string][][]float64{"produce.stall": ramp(1, c.replications)}, map[string][][]float64{"produce.stall": ramp(5, c.repetitions)})
-			if v.Verdict != NoData || v.ExitCode() != 98 || v.Scenarios[0].Words[0] != c.words {
-				t.Errorf("%s, exit code %d: %q", v.Verdict, v.ExitCode(), v.Scenarios[0].Words)
+			v := verifySamples(t, map[string][][]float64{"produce.stall": rampColumn(1, c.replications)}, map[string][][]float64{"produce.stall": rampColumn(5, c.repetitions)})
+			if v.Verdict != NoData || v.ExitCode() != 98 || v.Scenarios[0].Explanation[0] != c.explanation {
+				t.Errorf("%s, exit code %d: %q", v.Verdict, v.ExitCode(), v.Scenarios[0].Explanation)
 			}
 		})
 	}
@@ -408,18 +407,18 @@ func TestTooFewAreNoData(t *testing.T) {
 	}
 }
 
-// TestNoDataDoesNotHideAFailure: a scenario that lacks repetitions leaves the
-// verdict open unless another one fails.
+// TestNoDataDoesNotHideAFailure checks that a scenario with too few repetitions makes the overall
+// verdict NoData only if no other scenario fails.
 func TestNoDataDoesNotHideAFailure(t *testing.T) {
 	t.Parallel()
 	lacking := Input{
-		Predicted: []*result.Set{named(draw(t, result.Simulated, 1, 400, failover(9)), "lacking")},
-		Measured:  named(draw(t, result.Measured, 2, 1, failover(9)), "lacking"),
+		Predicted: []*result.Set{withScenarioName(generateSet(t, result.Simulated, 1, 400, failoverGenerator(9)), "lacking")},
+		Measured:  withScenarioName(generateSet(t, result.Measured, 2, 1, failoverGenerator(9)), "lacking"),
 	}
 	for session, want := range map[float64]Verdict{9: NoData, 6: Fail} {
 		v, err := Compare([]Input{lacking, {
-			Predicted: []*result.Set{draw(t, result.Simulated, 3, 400, failover(session))},
-			Measured:  draw(t, result.Measured, 4, 3, failover(9)),
+			Predicted: []*result.Set{generateSet(t, result.Simulated, 3, 400, failoverGenerator(session))},
+			Measured:  generateSet(t, result.Measured, 4, 3, failoverGenerator(9)),
 		}})
 		if err != nil || v.Verdict != want {
 			t.Errorf("session timeout %v: %s, want %s (%v)", session, v.Verdict, want, err)
@@ -427,10 +426,10 @@ func TestNoDataDoesNotHideAFailure(t *testing.T) {
 	}
 }
 
-func TestDisturbedRepetitionsCountAndAreSaid(t *testing.T) {
+func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 	t.Parallel()
-	predicted := setOf(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": ramp(1, 100)})
-	measured := setOf(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 500, 50, 60}}})
+	predicted := newSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})
+	measured := newSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 500, 50, 60}}})
 	v, err := Compare([]Input{{
 		Predicted: []*result.Set{predicted}, Measured: measured, Disturbed: []Disturbance{{2, "the clock jumped"}},
 	}})
@@ -440,39 +439,40 @@ func TestDisturbedRepetitionsCountAndAreSaid(t *testing.T) {
 	if v.Pooled.Values != 4 || v.Pooled.Covered != 3 {
 		t.Errorf("%d of %d, want 3 of 4", v.Pooled.Covered, v.Pooled.Values)
 	}
-	if u := v.Pooled.Undisturbed; u == nil || *u != (Share{3, 3}) {
+	if u := v.Pooled.Undisturbed; u == nil || *u != (CoverageCount{3, 3}) {
 		t.Errorf("undisturbed %v, want 3 of 3", u)
 	}
-	if words := strings.Join(v.Words, " "); !strings.Contains(words, "Without the disturbed repetitions 3 of 3 (100 %).") {
-		t.Errorf("the words do not say so: %s", words)
+	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Without the disturbed repetitions 3 of 3 (100 %).") {
+		t.Errorf("the words do not say so: %s", explanation)
 	}
 }
 
-// TestADoubtIsSaidOnce, however many results of the scenario have it.
-func TestADoubtIsSaidOnce(t *testing.T) {
+// TestAmbiguityIsReportedOnce checks that an ambiguity shared by several result Sets of a scenario
+// is listed once.
+func TestAmbiguityIsReportedOnce(t *testing.T) {
 	t.Parallel()
-	const doubt = "measured.csv: its column may be no traffic"
+	const ambiguity = "measured.csv: its column may be no traffic"
 	in := Input{
-		Predicted: []*result.Set{setOf(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": ramp(1, 100)})},
-		Measured:  setOf(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
+		Predicted: []*result.Set{newSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})},
+		Measured:  newSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
 	}
 	for _, set := range []*result.Set{in.Measured, in.Predicted[0]} {
-		set.About.Doubts, set.Warnings = []string{doubt}, []string{doubt, "another"}
+		set.About.Doubts, set.Warnings = []string{ambiguity}, []string{ambiguity, "another"}
 	}
 	v, err := Compare([]Input{in})
 	if err != nil {
 		t.Fatal(err)
 	}
 	s := &v.Scenarios[0]
-	if !slices.Equal(s.Doubts, []string{doubt}) || !slices.Equal(s.Warnings, []string{"measured: another", "simulated: another"}) {
-		t.Errorf("doubts %q, warnings %q", s.Doubts, s.Warnings)
+	if !slices.Equal(s.Ambiguities, []string{ambiguity}) || !slices.Equal(s.Warnings, []string{"measured: another", "simulated: another"}) {
+		t.Errorf("doubts %q, warnings %q", s.Ambiguities, s.Warnings)
 	}
 }
 
-func TestSetsOfDifferentScenariosAreRefused(t *testing.T) {
+func TestSetsOfDifferentScenariosAreRejected(t *testing.T) {
 	t.Parallel()
-	a := setOf(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": ramp(1, 100)})
-	b := setOf(t, result.Measured, 1, 100, map[string][][]float64{"produce.stall": ramp(1, 100)})
+	a := newSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})
+	b := newSetFromSamples(t, result.Measured, 1, 100, map[string][][]float64{"produce.stall": rampColumn(1, 100)})
 	b.SpecSHA256 = "other"
 	if _, err := Compare([]Input{{Predicted: []*result.Set{a}, Measured: b}}); err == nil {
 		t.Error("two specs were compared")
@@ -482,7 +482,7 @@ func TestSetsOfDifferentScenariosAreRefused(t *testing.T) {
 	}
 	b.SpecSHA256 = "abc"
 	in := Input{Predicted: []*result.Set{a}, Measured: b}
-	if _, err := compareWith([]Input{in, in}, 10); err == nil {
+	if _, err := newComparison([]Input{in, in}, 10); err == nil {
 		t.Error("one scenario was compared twice")
 	}
 }

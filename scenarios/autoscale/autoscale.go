@@ -1,99 +1,102 @@
-// Package autoscale decides how many members a consumer group is to have. Who runs the
-// group (a day, the batch plane, real Kafka) tells a Scaler what it can see, and starts and
-// stops members as the Scaler says. Nothing here knows a clock, Kafka or its clients.
+// Package autoscale decides how many members a consumer group should have. The caller (the flow
+// model, the batch model or the real Kafka harness) passes the state of the group to a Scaler, and
+// starts and stops members according to its decisions. The package does not depend on a clock, on
+// Kafka or on Kafka's clients.
 package autoscale
 
 import "time"
 
-// A Scaler is an autoscaler at work on one group. It remembers what it has seen: the same
-// views in the same order give the same decisions.
+// A Scaler is the autoscaler of one consumer group. It is stateful and deterministic: the same
+// sequence of group states yields the same decisions.
 type Scaler interface {
-	// Next is when it looks at the group again, counted from the start of the run.
+	// Next returns the time of the next evaluation, measured from the start of the run.
 	Next() time.Duration
-	// Look tells it what is there at that time. The view is the caller's, and is not kept.
-	Look(v *View) Decision
+	// Evaluate makes a scaling decision from the group's state at the time returned by Next. It
+	// does not retain v.
+	Evaluate(v *GroupState) Decision
 }
 
-// A View is what there is to see of a group.
-type View struct {
-	Members    int           // that run or start, as asked for last
-	Ready      int           // those that have started and joined
-	Partitions []Offsets     // of all topics that the group reads; see SeesPartitions
-	LagTime    time.Duration // how long the oldest record has waited that is not processed
-	Processed  float64       // records/s by all members together, since the last look
-	Busy       float64       // the part of that time in which a ready member worked, 0 to 1
+// A GroupState holds what an autoscaler can observe about a consumer group.
+type GroupState struct {
+	Members            int                // members running or starting, as last requested
+	ReadyMembers       int                // members that have started and joined the group
+	Partitions         []PartitionOffsets // partitions of all consumed topics; see NeedsOffsets
+	LagTime            time.Duration      // age of the oldest unprocessed record
+	ProcessedPerSecond float64            // records/s of the whole group since the last evaluation
+	Utilization        float64            // fraction of time that a ready member was busy since the last evaluation, 0 to 1
 }
 
-// Offsets are where a partition's log and its group stand.
-type Offsets struct {
-	Start, End int64
-	Committed  int64 // NotCommitted: the group never has
-	Others     int   // further partitions whose offsets are added to these; see TellsPartitionsApart
+// PartitionOffsets holds a partition's log start and end offsets and the group's committed offset.
+type PartitionOffsets struct {
+	Start, End       int64
+	Committed        int64 // NotCommitted if the group has never committed
+	MergedPartitions int   // additional partitions summed into this entry; see NeedsPerPartitionOffsets
 }
 
-// numberOf is how many partitions some offsets are of.
-func numberOf(all []Offsets) int {
-	n := len(all)
-	for i := range all {
-		n += all[i].Others
+// partitionCount returns the number of partitions that the entries represent, including merged
+// ones.
+func partitionCount(partitions []PartitionOffsets) int {
+	n := len(partitions)
+	for i := range partitions {
+		n += partitions[i].MergedPartitions
 	}
 	return n
 }
 
-// NotCommitted stands for the offset that a group has not committed yet.
+// NotCommitted is the committed offset of a partition on which the group has never committed.
 const NotCommitted int64 = -1
 
-// A Decision is what an autoscaler makes of a look.
+// A Decision is the outcome of one autoscaler evaluation.
 type Decision struct {
-	Members int     // that the group is to have from now on
-	Saw     float64 // its metric, in base units: for all members or for one, as the kind has it
-	Of      int     // which of several metrics that is, as in Autoscaler.Metrics
-	Wanted  int     // members that the metric alone asks for
-	Held    Brake   // what kept it from having them; Free: nothing did
+	Members        int         // group size from now on
+	MetricValue    float64     // in base units; per member or per group, depending on the kind
+	MetricIndex    int         // index of the deciding metric in Config.Metrics
+	DesiredMembers int         // group size computed from the metric alone
+	LimitedBy      LimitReason // why Members differs from DesiredMembers, or NotLimited
 }
 
-// A Brake is what keeps an autoscaler from what its metric asks for.
-type Brake uint8
+// A LimitReason explains why an autoscaler did not scale to the size that its metric calls for.
+type LimitReason uint8
 
-// Brakes.
+// Values of LimitReason.
 const (
-	Free         Brake = iota
-	Within             // the metric is near enough to its target
-	CoolingDown        // the last change is too recent
-	Stabilizing        // what it wanted before still counts
-	Limited            // a policy allows only so many at a time
-	AtMinimum          // there are no fewer
-	AtMaximum          // there are no more
-	AtPartitions       // there is no partition for another one
-	AlmostAll          // as Within, for the last partitions: KEDA asks for no more members than those
-	Waiting            // too few points agree, or members still start
-	Blind              // there is nothing to see
+	NotLimited         LimitReason = iota
+	WithinTolerance                // the metric is close enough to its target
+	CoolingDown                    // the last scaling action is too recent
+	Stabilizing                    // an earlier recommendation is still in the stabilization window
+	LimitedByPolicy                // a scaling policy limits the step size
+	AtMinimum                      // the minimum group size is reached
+	AtMaximum                      // the maximum group size is reached
+	AtPartitionCount               // an additional member would get no partition
+	NearPartitionCount             // within tolerance of the partition count, at which KEDA caps the group size
+	Waiting                        // too few data points agree, or members are still starting
+	MetricUnavailable              // the metric has no value
 )
 
-// String is the word for what kept an autoscaler back; "" where nothing did.
-func (b Brake) String() string {
-	switch b {
-	case Within:
+// String returns the name of the reason, or "" for NotLimited.
+func (r LimitReason) String() string {
+	switch r {
+	case WithinTolerance:
 		return "tolerance"
 	case CoolingDown:
 		return "cool-down"
 	case Stabilizing:
 		return "stabilization"
-	case Limited:
+	case LimitedByPolicy:
 		return "policy"
 	case AtMinimum:
 		return "minimum"
 	case AtMaximum:
 		return "maximum"
-	case AtPartitions:
+	case AtPartitionCount:
 		return "partitions"
-	case AlmostAll:
+	case NearPartitionCount:
 		return "tolerance of KEDA's HPA"
 	case Waiting:
 		return "waiting"
-	case Blind:
+	case MetricUnavailable:
 		return "no metric"
-	case Free:
+	case NotLimited:
 	}
 	return ""
 }

@@ -5,125 +5,127 @@ import (
 	"time"
 )
 
-// clutchKind is Mantis' controller of members' processors (Netflix/mantis, io.mantisrx.control.clutch).
+// clutchKind describes Clutch, the CPU-based autoscaler of Mantis (Netflix/mantis,
+// io.mantisrx.control.clutch).
 func clutchKind() Kind {
 	return Kind{
-		Name: "clutch", Metrics: []string{"cpu"}, Usual: "cpu", Target: "set_point", Partitions: true,
+		Name: "clutch", Metrics: []string{"cpu"}, DefaultMetric: "cpu", TargetKey: "set_point", UsesOffsets: true,
 		Keys: []Key{
-			key("set_point", Share, "of the resource used; 60 %", "60 %"),
-			key("rope_low", Share, "below the set point without error; 0 %", "0 %"),
-			key("rope_high", Share, "above the set point without error; 25 %", "25 %"),
-			key("kp", Plain, "gain of the error in percent; 0.01", "0.01"),
-			key("kd", Plain, "gain of its change; 0.01", "0.01"),
-			key("max_adjustment", Plain, "limit of the correction for lag in members; 10", "10"),
-			key("cooldown", Time, "after any change; 300 s", "300 s"),
+			newKey("set_point", FractionValue, "of the resource used; 60 %", "60 %"),
+			newKey("rope_low", FractionValue, "below the set point without error; 0 %", "0 %"),
+			newKey("rope_high", FractionValue, "above the set point without error; 25 %", "25 %"),
+			newKey("kp", NumberValue, "gain of the error in percent; 0.01", "0.01"),
+			newKey("kd", NumberValue, "gain of its change; 0.01", "0.01"),
+			newKey("max_adjustment", NumberValue, "limit of the correction for lag in members; 10", "10"),
+			newKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
 		},
-		begin: newClutch,
+		newScaler: newClutch,
 	}
 }
 
-// clutch is Mantis' controller of members' processors: it adds up what an error asks for, and
-// corrects the sum for a backlog (Netflix/mantis, io.mantisrx.control.clutch).
+// clutch is the CPU-based autoscaler of Mantis. It integrates the output of a PD controller into a
+// group size and adds a correction for the backlog (Netflix/mantis, io.mantisrx.control.clutch).
 type clutch struct {
-	clock
-	min, max  int
-	set       float64 // %, as are the two ends of the rope
-	low, high float64
-	kp, kd    float64
-	most      float64 // that a backlog adds at a look
-	cooldown  time.Duration
+	ticker
+	min, max          int
+	setPoint          float64 // target CPU usage in percent, the unit of ropeLow and ropeHigh too
+	ropeLow, ropeHigh float64
+	kp, kd            float64
+	maxAdjustment     float64 // most members that a backlog adds per evaluation
+	cooldown          time.Duration
 
-	seen    delayed[clutchReading]
-	traffic traffic
-	size    float64 // members by the controller; 0: before the first look
-	error   float64 // at the last look
-	extra   float64 // members for the backlog
-	changed time.Duration
-	actions []dated[int] // +1 and -1
-	gain    float64
-	weigh   clock // when the gain is found again
+	readings      delayBuffer[clutchReading]
+	backlog       backlogEstimator
+	desiredSize   float64 // controller output in members; 0 before the first evaluation
+	lastError     float64 // control error at the previous evaluation
+	lagCorrection float64 // extra members to work off the backlog
+	lastScaledAt  time.Duration
+	actions       []timestamped[int] // +1 for each scale-up, -1 for each scale-down
+	gain          float64
+	gainTicker    ticker // fires when the gain is recomputed
 }
 
-func newClutch(config *Config, c clock) Scaler {
+func newClutch(config *Config, c ticker) Scaler {
 	p := config.Parameters
 	return &clutch{
-		clock: c, min: config.Min, max: config.Max, set: 100 * p["set_point"], low: 100 * p["rope_low"], high: 100 * p["rope_high"],
-		kp: p["kp"], kd: p["kd"], most: p["max_adjustment"], cooldown: length(p["cooldown"]),
-		seen: delayed[clutchReading]{delay: config.MetricDelay}, changed: longAgo, weigh: clock{c.next, time.Minute},
+		ticker: c, min: config.Min, max: config.Max, setPoint: 100 * p["set_point"], ropeLow: 100 * p["rope_low"], ropeHigh: 100 * p["rope_high"],
+		kp: p["kp"], kd: p["kd"], maxAdjustment: p["max_adjustment"], cooldown: secondsToDuration(p["cooldown"]),
+		readings: delayBuffer[clutchReading]{delay: config.MetricDelay}, lastScaledAt: distantPast, gainTicker: ticker{c.next, time.Minute},
 	}
 }
 
 type clutchReading struct {
-	busy   float64 // %
-	behind float64 // members for a second that could process what waits
+	cpuPercent       float64 // CPU usage of a member, 0 to 100
+	lagMemberSeconds float64 // members needed to process the backlog in one second
 }
 
 func (c *clutch) Next() time.Duration { return c.next }
 
-func (c *clutch) Look(v *View) Decision {
+func (c *clutch) Evaluate(v *GroupState) Decision {
 	now, n := c.next, v.Members
-	c.next += c.every
-	reading := clutchReading{busy: 100 * v.Busy}
-	if waits := c.traffic.look(now, v); v.Processed > 0 {
-		reading.behind = waits * float64(v.Ready) / v.Processed
+	c.next += c.interval
+	reading := clutchReading{cpuPercent: 100 * v.Utilization}
+	if backlog := c.backlog.update(now, v); v.ProcessedPerSecond > 0 {
+		reading.lagMemberSeconds = backlog * float64(v.ReadyMembers) / v.ProcessedPerSecond
 	}
-	seen, good := c.seen.read(now, reading)
-	if !good || v.Ready == 0 {
-		return Decision{Members: n, Wanted: n, Held: Blind}
+	observed, ok := c.readings.read(now, reading)
+	if !ok || v.ReadyMembers == 0 {
+		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	if c.size == 0 {
-		c.size = float64(n)
+	if c.desiredSize == 0 {
+		c.desiredSize = float64(n)
 	}
-	cooling := now < c.changed+c.cooldown
-	wanted := c.controls(now, seen, cooling)
-	allowed := min(max(wanted, c.min), c.max)
-	d := Decision{Members: n, Saw: seen.busy / 100, Wanted: wanted}
+	cooling := now < c.lastScaledAt+c.cooldown
+	desired := c.updateController(now, observed, cooling)
+	allowed := min(max(desired, c.min), c.max)
+	d := Decision{Members: n, MetricValue: observed.cpuPercent / 100, DesiredMembers: desired}
 	switch {
-	case wanted == n:
-		d.Held = Within
+	case desired == n:
+		d.LimitedBy = WithinTolerance
 	case allowed == n:
-		d.Held = limit(wanted, allowed)
+		d.LimitedBy = clampReason(desired, allowed)
 	case cooling:
-		d.Held = CoolingDown
+		d.LimitedBy = CoolingDown
 	default:
-		d.Members, d.Held, c.changed = allowed, limit(wanted, allowed), now
+		d.Members, d.LimitedBy, c.lastScaledAt = allowed, clampReason(desired, allowed), now
 		direction := 1
 		if allowed < n {
 			direction = -1
 		}
-		c.actions = append(since(c.actions, now-time.Hour), dated[int]{now, direction})
+		c.actions = append(pruneBefore(c.actions, now-time.Hour), timestamped[int]{now, direction})
 	}
 	return d
 }
 
-// controls is one step of the controller.
-func (c *clutch) controls(now time.Duration, seen clutchReading, cooling bool) int {
-	if c.weigh.strikes(now) {
-		c.gain = c.damped(now)
+// updateController advances the controller by one step and returns the desired group size.
+func (c *clutch) updateController(now time.Duration, observed clutchReading, cooling bool) int {
+	if c.gainTicker.tick(now) {
+		c.gain = c.dampedGain(now)
 	}
-	e := outside(seen.busy, c.set-c.low, c.set+c.high)
-	c.size += c.gain * (c.kp*e + c.kd*(e-c.error))
-	c.size = min(max(c.size, float64(c.min-1)), float64(c.max+1))
-	c.error = e
-	if !cooling && seen.behind >= 1 {
-		c.extra += min(seen.behind, c.most)
+	e := deadBandError(observed.cpuPercent, c.setPoint-c.ropeLow, c.setPoint+c.ropeHigh)
+	c.desiredSize += c.gain * (c.kp*e + c.kd*(e-c.lastError))
+	c.desiredSize = min(max(c.desiredSize, float64(c.min-1)), float64(c.max+1))
+	c.lastError = e
+	if !cooling && observed.lagMemberSeconds >= 1 {
+		c.lagCorrection += min(observed.lagMemberSeconds, c.maxAdjustment)
 	}
-	c.extra *= 0.99
-	const none = 0.01 // of a member: what is left of a correction goes on for ever
-	if c.extra < none {
-		c.extra = 0
+	c.lagCorrection *= 0.99
+	const negligible = 0.01 // in members; the decaying correction would otherwise never reach 0
+	if c.lagCorrection < negligible {
+		c.lagCorrection = 0
 	}
-	return int(math.Ceil(c.size)) + int(math.Ceil(c.extra))
+	return int(math.Ceil(c.desiredSize)) + int(math.Ceil(c.lagCorrection))
 }
 
-// damped is the gain: less, the more the last actions of an hour contradict each other.
-func (c *clutch) damped(now time.Duration) float64 {
-	const counted = 12
-	c.actions = since(c.actions, now-time.Hour)
-	last := c.actions[max(0, len(c.actions)-counted):]
+// dampedGain returns the controller gain, which is lower the more the latest scaling actions of the
+// past hour differ in direction.
+func (c *clutch) dampedGain(now time.Duration) float64 {
+	const maxActions = 12
+	c.actions = pruneBefore(c.actions, now-time.Hour)
+	last := c.actions[max(0, len(c.actions)-maxActions):]
 	sum := 0
 	for _, a := range last {
-		sum += a.is
+		sum += a.value
 	}
 	if len(last) == 0 {
 		return 1

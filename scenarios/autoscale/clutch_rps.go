@@ -5,143 +5,145 @@ import (
 	"time"
 )
 
-// clutchRPSKind is Mantis' controller of the records that a member processes.
+// clutchRPSKind describes the Mantis autoscaler that is based on records per second per member.
 func clutchRPSKind() Kind {
 	return Kind{
-		Name: "clutch_rps", Metrics: []string{"records_per_second"}, Usual: "records_per_second", Partitions: true,
+		Name: "clutch_rps", Metrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
 		Keys: []Key{
-			key("rope_low", Share, "below the set point without error; 30 %", "30 %"),
-			key("rope_high", Share, "above the set point without error; 0 %", "0 %"),
-			key("integral_decay", Share, "0.1", "0.1"),
-			key("scale_up_above_pct", Share, "smallest step up; 0 %", "0 %"),
-			key("scale_down_below_pct", Share, "smallest step down; 0 %", "0 %"),
-			key("scale_up_multiplier", Plain, "1", "1"),
-			key("scale_down_multiplier", Plain, "1", "1"),
-			key("learn", Time, "how long it only watches at first; 10 min", "10 min"),
-			key("cooldown", Time, "after any change; 300 s", "300 s"),
+			newKey("rope_low", FractionValue, "below the set point without error; 30 %", "30 %"),
+			newKey("rope_high", FractionValue, "above the set point without error; 0 %", "0 %"),
+			newKey("integral_decay", FractionValue, "0.1", "0.1"),
+			newKey("scale_up_above_pct", FractionValue, "smallest step up; 0 %", "0 %"),
+			newKey("scale_down_below_pct", FractionValue, "smallest step down; 0 %", "0 %"),
+			newKey("scale_up_multiplier", NumberValue, "1", "1"),
+			newKey("scale_down_multiplier", NumberValue, "1", "1"),
+			newKey("learn", DurationValue, "how long it only watches at first; 10 min", "10 min"),
+			newKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
 		},
-		begin: newClutchRPS,
+		newScaler: newClutchRPS,
 	}
 }
 
-// clutchRPS is Mantis' controller of the records that a member processes: it learns what is
-// usual, and asks for a share of the members more or less (Netflix/mantis, .../clutch/rps).
+// clutchRPS is the Mantis autoscaler that is based on records per second per member. It learns its
+// set point from past rates and scales the group by a fraction of its size (Netflix/mantis,
+// .../clutch/rps).
 type clutchRPS struct {
-	clock
-	min, max       int
-	low, high      float64 // the ends of the rope, as shares of the set point
-	keep           float64 // of the sum, from look to look
-	upFrom, downTo float64 // shares that are too little to act on
-	up, down       float64 // multipliers
-	cooldown       time.Duration
+	ticker
+	min, max                     int
+	ropeLow, ropeHigh            float64 // dead band ("rope") below and above the set point, as fractions of it
+	integralRetention            float64 // fraction of the integral kept at each evaluation
+	minScaleUp, minScaleDown     float64 // smallest relative size changes that are acted on
+	upMultiplier, downMultiplier float64 // applied to the integral when scaling
+	cooldown                     time.Duration
 
-	seen    delayed[float64]
-	traffic traffic
-	usual   histogram
-	learn   clock // when the set point is found again
-	set     float64
-	gain    float64
-	error   float64 // at the last look
-	sum     float64 // a share of the members
-	changed time.Duration
+	readings       delayBuffer[float64]
+	backlog        backlogEstimator
+	observedRates  histogram
+	setPointTicker ticker // fires when the set point is recomputed
+	setPoint       float64
+	gain           float64
+	lastError      float64 // control error at the previous evaluation
+	integral       float64 // accumulated change, as a fraction of the group size
+	lastScaledAt   time.Duration
 }
 
-func newClutchRPS(config *Config, c clock) Scaler {
+func newClutchRPS(config *Config, c ticker) Scaler {
 	p := config.Parameters
 	return &clutchRPS{
-		clock: c, min: config.Min, max: config.Max, low: p["rope_low"], high: p["rope_high"], keep: 1 - p["integral_decay"],
-		upFrom: p["scale_up_above_pct"], downTo: p["scale_down_below_pct"], up: p["scale_up_multiplier"], down: p["scale_down_multiplier"],
-		cooldown: length(p["cooldown"]), seen: delayed[float64]{delay: config.MetricDelay}, changed: longAgo,
-		learn: clock{c.next + length(p["learn"]), time.Hour},
+		ticker: c, min: config.Min, max: config.Max, ropeLow: p["rope_low"], ropeHigh: p["rope_high"], integralRetention: 1 - p["integral_decay"],
+		minScaleUp: p["scale_up_above_pct"], minScaleDown: p["scale_down_below_pct"], upMultiplier: p["scale_up_multiplier"], downMultiplier: p["scale_down_multiplier"],
+		cooldown: secondsToDuration(p["cooldown"]), readings: delayBuffer[float64]{delay: config.MetricDelay}, lastScaledAt: distantPast,
+		setPointTicker: ticker{c.next + secondsToDuration(p["learn"]), time.Hour},
 	}
 }
 
 func (c *clutchRPS) Next() time.Duration { return c.next }
 
-func (c *clutchRPS) Look(v *View) Decision {
+func (c *clutchRPS) Evaluate(v *GroupState) Decision {
 	now, n := c.next, v.Members
-	c.next += c.every
-	waits := c.traffic.look(now, v)
-	if v.Ready == 0 {
-		return Decision{Members: n, Wanted: n, Held: Blind}
+	c.next += c.interval
+	backlog := c.backlog.update(now, v)
+	if v.ReadyMembers == 0 {
+		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	is, good := c.seen.read(now, (v.Processed+waits)/float64(v.Ready))
-	if !good {
-		return Decision{Members: n, Wanted: n, Held: Blind}
+	rate, ok := c.readings.read(now, (v.ProcessedPerSecond+backlog)/float64(v.ReadyMembers))
+	if !ok {
+		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	c.usual.add(is)
-	if c.learn.strikes(now) {
-		c.learns()
+	c.observedRates.add(rate)
+	if c.setPointTicker.tick(now) {
+		c.updateSetPoint()
 	}
-	d := Decision{Members: n, Saw: is, Wanted: n, Held: Waiting}
-	if c.set == 0 {
+	d := Decision{Members: n, MetricValue: rate, DesiredMembers: n, LimitedBy: Waiting}
+	if c.setPoint == 0 {
 		return d
 	}
-	e := outside(is, c.set*(1-c.low), c.set*(1+c.high))
-	c.sum = c.sum*c.keep + c.gain*(e+e-c.error)
-	c.error = e
-	d.Wanted = c.asks(n)
-	allowed := min(max(d.Wanted, c.min), c.max)
+	e := deadBandError(rate, c.setPoint*(1-c.ropeLow), c.setPoint*(1+c.ropeHigh))
+	c.integral = c.integral*c.integralRetention + c.gain*(e+e-c.lastError)
+	c.lastError = e
+	d.DesiredMembers = c.desiredMembers(n)
+	allowed := min(max(d.DesiredMembers, c.min), c.max)
 	switch {
-	case d.Wanted == n:
-		d.Held = Within
+	case d.DesiredMembers == n:
+		d.LimitedBy = WithinTolerance
 	case allowed == n:
-		d.Held = limit(d.Wanted, allowed)
-	case now < c.changed+c.cooldown:
-		d.Held = CoolingDown
+		d.LimitedBy = clampReason(d.DesiredMembers, allowed)
+	case now < c.lastScaledAt+c.cooldown:
+		d.LimitedBy = CoolingDown
 	default:
-		d.Members, d.Held, c.changed, c.sum = allowed, limit(d.Wanted, allowed), now, 0
+		d.Members, d.LimitedBy, c.lastScaledAt, c.integral = allowed, clampReason(d.DesiredMembers, allowed), now, 0
 	}
 	return d
 }
 
-// asks is what the sum makes of a number of members.
-func (c *clutchRPS) asks(n int) int {
-	change := c.sum
+// desiredMembers returns the group size that results from applying the integral to n members.
+func (c *clutchRPS) desiredMembers(n int) int {
+	change := c.integral
 	switch {
-	case change > -c.downTo && change < c.upFrom:
+	case change > -c.minScaleDown && change < c.minScaleUp:
 		return n
 	case change > 0:
-		change *= c.up
+		change *= c.upMultiplier
 	default:
-		change *= c.down
+		change *= c.downMultiplier
 	}
 	return int(math.Round(float64(n) * (1 + change)))
 }
 
-// learns takes three quarters of what has been seen as usual. A gain that adds up to 1 within
-// a cool-down turns that far beyond it into as many members more.
-func (c *clutchRPS) learns() {
-	const high = 0.75
-	set := c.usual.quantile(high)
-	if c.usual.quantile(0.99)*high > set {
-		set *= 1.1
+// updateSetPoint derives the set point from the 75th percentile of the observed rates. It chooses
+// the gain so that a relative error that lasts for one cooldown period changes the group size by
+// the same fraction.
+func (c *clutchRPS) updateSetPoint() {
+	const setPointQuantile = 0.75
+	setPoint := c.observedRates.quantile(setPointQuantile)
+	if c.observedRates.quantile(0.99)*setPointQuantile > setPoint {
+		setPoint *= 1.1
 	}
-	if set == 0 || set >= 0.95*c.set && set <= 1.05*c.set {
+	if setPoint == 0 || setPoint >= 0.95*c.setPoint && setPoint <= 1.05*c.setPoint {
 		return
 	}
 	sum := 0.0
-	for range int(c.cooldown / c.every) {
-		sum = float64(sum*c.keep) + 1
+	for range int(c.cooldown / c.interval) {
+		sum = float64(sum*c.integralRetention) + 1
 	}
-	c.set, c.gain, c.error, c.sum = set, 1/max(set, 1)/max(sum, 1), 0, 0
+	c.setPoint, c.gain, c.lastError, c.integral = setPoint, 1/max(setPoint, 1)/max(sum, 1), 0, 0
 }
 
-// A histogram counts values from 1 on in steps of half a percent.
+// A histogram counts values of 1 or more in buckets that are each 0.5 % wide.
 type histogram struct {
-	counts [4200]int32 // up to 10^9
-	all    int32
+	counts [4200]int32 // covers values up to 10^9
+	total  int32
 }
 
 func (h *histogram) add(v float64) {
 	h.counts[min(int(math.Log(max(v, 1))/math.Log1p(0.005)), len(h.counts)-1)]++
-	h.all++
+	h.total++
 }
 
 func (h *histogram) quantile(q float64) float64 {
-	rest := int32(math.Ceil(q * float64(h.all)))
+	remaining := int32(math.Ceil(q * float64(h.total)))
 	for i, n := range h.counts {
-		if rest -= n; rest <= 0 && n > 0 {
+		if remaining -= n; remaining <= 0 && n > 0 {
 			return math.Exp((float64(i) + 0.5) * math.Log1p(0.005))
 		}
 	}

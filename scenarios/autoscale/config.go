@@ -2,7 +2,8 @@ package autoscale
 
 import "time"
 
-// A Config is an autoscaler as a scenario has it. A Spec holds it: its names are part of the hash.
+// A Config is the configuration of an autoscaler in a scenario. It is part of a Spec, so its field
+// names affect the scenario hash.
 type Config struct {
 	Kind        string
 	Min, Max    int
@@ -10,43 +11,43 @@ type Config struct {
 	Metric      string
 	MetricDelay time.Duration
 	Startup     time.Duration
-	Target      float64            // for one member, in base units (1/s, s, records, ratio)
-	Parameters  map[string]float64 // the other numeric parameters by name, base units (s for times)
-	Flags       map[string]bool    // the boolean parameters by name
-	Words       map[string]string  // the enumerated parameters by name
-	Behavior    *Behavior          `json:",omitempty"` // keda, hpa; nil: no such block, which is not one with its defaults
-	Also        []Followed         `json:",omitempty"` // keda, hpa: further metrics, of which the one counts that asks for most members
-	Steps       []MembersAt        `json:",omitempty"` // schedule
+	Target      float64            // per member, in base units (1/s, s, records, ratio)
+	Parameters  map[string]float64 // remaining numeric parameters by name, in base units (seconds for durations)
+	Flags       map[string]bool    // boolean parameters by name
+	Words       map[string]string  // enumerated parameters by name
+	Behavior    *Behavior          `json:",omitempty"` // keda, hpa: nil means no behavior block, which differs from a default one
+	Also        []MetricTarget     `json:",omitempty"` // keda, hpa: additional metrics; the largest desired size wins
+	Steps       []ScheduleStep     `json:",omitempty"` // used only by the schedule kind
 }
 
-// A Followed metric is one of several of an HPA.
-type Followed struct {
+// A MetricTarget is one of the metrics of an HPA, together with its target value.
+type MetricTarget struct {
 	Metric string
-	Type   string  // metric_type; "": the metric's own
+	Type   string  // metric_type; "" selects the metric's default
 	Target float64 // in base units
 }
 
-// Metrics are all that an autoscaler follows.
+// Metrics returns the names of all metrics that the autoscaler tracks.
 func (c *Config) Metrics() []string {
-	all := []string{c.Metric}
+	names := []string{c.Metric}
 	for _, f := range c.Also {
-		all = append(all, f.Metric)
+		names = append(names, f.Metric)
 	}
-	return all
+	return names
 }
 
-// A MembersAt is how many members a group has from a time of the day on.
-type MembersAt struct {
-	At      time.Duration // since midnight, when the run starts
+// A ScheduleStep sets the size of a group from a given time of day onward.
+type ScheduleStep struct {
+	At      time.Duration // time since midnight; a run starts at midnight
 	Members int
 }
 
-// A Signal is what an autoscaler can follow.
-type Signal struct{ Name, Doc string }
+// A MetricInfo names and describes a metric that an autoscaler can track.
+type MetricInfo struct{ Name, Doc string }
 
-// Signals are all of them.
-func Signals() []Signal {
-	return []Signal{
+// SupportedMetrics returns all metrics that an autoscaler can track.
+func SupportedMetrics() []MetricInfo {
+	return []MetricInfo{
 		{"lag", "records of lag: of one member, for keda and hpa of the group"},
 		{"lag_time", "how long the oldest record waits"},
 		{"records_per_second", "what a member processes"},
@@ -57,10 +58,10 @@ func Signals() []Signal {
 	}
 }
 
-// SignalNames are their names.
-func SignalNames() []string {
+// SupportedMetricNames returns the names of all metrics that an autoscaler can track.
+func SupportedMetricNames() []string {
 	var names []string
-	for _, s := range Signals() {
+	for _, s := range SupportedMetrics() {
 		names = append(names, s.Name)
 	}
 	return names

@@ -14,12 +14,12 @@ func flinkDefaults() *Config {
 	}}
 }
 
-func TestWhatFlinkMakesOfABacklog(t *testing.T) {
+func TestFlinkDesiredMembersWithBacklog(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		n, partitions      int
-		able, input, waits float64
-		want               int
+		n, partitions            int
+		capacity, input, backlog float64
+		want                     int
 	}{
 		"13 are enough, and 16 divide 64 partitions (O16)": {8, 64, 105_000, 100_000, 18e6, 16},
 		"a capacity between the bounds stays (O16)":        {10, 72, 140_000, 120_000, 9e6, 10},
@@ -27,26 +27,26 @@ func TestWhatFlinkMakesOfABacklog(t *testing.T) {
 		"never fewer while a backlog waits":                {40, 64, 400_000, 50_000, 20e6, 40},
 		"no more than partitions":                          {8, 12, 100_000, 900_000, 0, 12},
 	} {
-		if got, _ := newFlink(flinkDefaults(), clock{}).(*flink).wants(c.n, c.able, c.input, c.waits, c.partitions); got != c.want {
+		if got, _ := newFlinkScaler(flinkDefaults(), ticker{}).(*flinkScaler).desiredMembers(c.n, c.capacity, c.input, c.backlog, c.partitions); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}
 }
 
-// looks lets an autoscaler see the same load on each member again and again, and counts the
-// looks until it wants another number.
-func looks(s Scaler, v View, most int) (int, Decision) {
-	for i := range most {
-		if d := s.Look(&v); d.Members != v.Members {
+// evaluateUntilResize evaluates the same group state repeatedly until the autoscaler changes the
+// group size. It returns the number of evaluations and the last decision.
+func evaluateUntilResize(s Scaler, v GroupState, maxEvaluations int) (int, Decision) {
+	for i := range maxEvaluations {
+		if d := s.Evaluate(&v); d.Members != v.Members {
 			return i + 1, d
 		}
 	}
-	return most, Decision{Members: v.Members}
+	return maxEvaluations, Decision{Members: v.Members}
 }
 
-// More members come as soon as there are averages; fewer wait for an hour. What it says that it saw
-// is its metric, the records a second of a member.
-func TestFlinkTakesItsTime(t *testing.T) {
+// The Flink autoscaler scales up as soon as its metrics window is full, but delays scaling down by
+// an hour. It reports its metric in records per second per member.
+func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		input, processed, busy float64
@@ -56,68 +56,69 @@ func TestFlinkTakesItsTime(t *testing.T) {
 		{110_000, 95_000, 1, 16, 5*time.Minute + 15*time.Minute},
 		{20_000, 20_000, 0.2, 4, 5*time.Minute + 15*time.Minute + time.Hour},
 	} {
-		s, v := New(flinkDefaults(), 0), View{Members: 8, Ready: 8, Processed: c.processed, Busy: c.busy}
-		v.Partitions = make([]Offsets, 64)
+		s, v := New(flinkDefaults(), 0), GroupState{Members: 8, ReadyMembers: 8, ProcessedPerSecond: c.processed, Utilization: c.busy}
+		v.Partitions = make([]PartitionOffsets, 64)
 		var at time.Duration
 		var last Decision
 		for v.Members == 8 && at < 2*time.Hour {
 			at = s.Next()
 			v.Partitions[0].End = int64(c.input*at.Seconds()) + 1
 			v.Partitions[0].Committed = v.Partitions[0].End
-			last = s.Look(&v)
+			last = s.Evaluate(&v)
 			v.Members = last.Members
 		}
 		if v.Members != c.want || at != c.after {
 			t.Errorf("%v records/s: %d members after %v, want %d after %v", c.input, v.Members, at, c.want, c.after)
 		}
-		if each := c.processed / 8; math.Abs(last.Saw-each) > 1 {
-			t.Errorf("it saw %v records/s a member, and there were %v", last.Saw, each)
+		if perMember := c.processed / 8; math.Abs(last.MetricValue-perMember) > 1 {
+			t.Errorf("it saw %v records/s a member, and there were %v", last.MetricValue, perMember)
 		}
 	}
 }
 
-// What Mantis' own constants give (autoscalers with 10 workers, a set point of 60 % and a rope
-// of 25 % above it).
-func TestClutchAddsUpWhatIsOutsideOfTheRope(t *testing.T) {
+// The expected values follow from the constants of Mantis, for 10 workers, a set point of 60 % and
+// a dead band (rope) of 25 % above it.
+func TestClutchIntegratesErrorOutsideDeadBand(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		busy        float64
 		looks, want int
 	}{
-		{0.9, 1, 11},   // 0.01·5 + 0.01·5 of a member at first
-		{0.47, 7, 9},   // -0.26, and then -0.13 each
-		{0.8, 200, 10}, // inside
+		{0.9, 1, 11},   // the first step adds 0.01·5 + 0.01·5 members
+		{0.47, 7, 9},   // -0.26 members at first, then -0.13 per evaluation
+		{0.8, 200, 10}, // inside the dead band
 	} {
 		s := New(&Config{Kind: "clutch", Min: 1, Max: 40, Interval: 30 * time.Second, Metric: "cpu", Parameters: map[string]float64{
 			"set_point": 0.6, "rope_high": 0.25, "kp": 0.01, "kd": 0.01, "max_adjustment": 10, "cooldown": 300,
 		}}, 0)
-		if after, d := looks(s, View{Members: 10, Ready: 10, Busy: c.busy, Processed: 1000}, 200); after != c.looks || d.Members != c.want {
+		if after, d := evaluateUntilResize(s, GroupState{Members: 10, ReadyMembers: 10, Utilization: c.busy, ProcessedPerSecond: 1000}, 200); after != c.looks || d.Members != c.want {
 			t.Errorf("%v busy: %d members after %d looks, want %d after %d", c.busy, d.Members, after, c.want, c.looks)
 		}
 	}
 }
 
-func TestClutchDampsWhatGoesUpAndDown(t *testing.T) {
+func TestClutchDampsOscillation(t *testing.T) {
 	t.Parallel()
 	var c clutch
-	for _, want := range []float64{1, 1, 0.125} { // no action, one up, one up and one down
-		if got := c.damped(0); math.Abs(got-want) > 1e-12 {
+	for _, want := range []float64{1, 1, 0.125} { // gain after no action, after a scale-up, and after a scale-up and a scale-down
+		if got := c.dampedGain(0); math.Abs(got-want) > 1e-12 {
 			t.Errorf("%d actions: %v, want %v", len(c.actions), got, want)
 		}
-		c.actions = append(c.actions, dated[int]{0, 1 - 2*len(c.actions)})
+		c.actions = append(c.actions, timestamped[int]{0, 1 - 2*len(c.actions)})
 	}
 }
 
-// A load of 1.2 times what is usual is 21 % more members after a cool-down: 20 of them become 24.
-func TestClutchLearnsWhatIsUsual(t *testing.T) {
+// A load of 1.2 times the learned rate adds 21 % more members after one cooldown period, so 20
+// members become 24.
+func TestClutchRPSLearnsSetPoint(t *testing.T) {
 	t.Parallel()
 	s := New(&Config{Kind: "clutch_rps", Min: 1, Max: 100, Interval: 30 * time.Second, Parameters: map[string]float64{
 		"rope_low": 0.3, "integral_decay": 0.1, "scale_up_above_pct": 0.205, "scale_up_multiplier": 1, "scale_down_multiplier": 1, "learn": 600, "cooldown": 300,
 	}}, 0)
-	if after, d := looks(s, View{Members: 20, Ready: 20, Processed: 20_000}, 100); d.Members != 20 {
+	if after, d := evaluateUntilResize(s, GroupState{Members: 20, ReadyMembers: 20, ProcessedPerSecond: 20_000}, 100); d.Members != 20 {
 		t.Errorf("%d members after %d looks at what is usual", d.Members, after)
 	}
-	if after, d := looks(s, View{Members: 20, Ready: 20, Processed: 24_000}, 100); d.Members != 24 {
+	if after, d := evaluateUntilResize(s, GroupState{Members: 20, ReadyMembers: 20, ProcessedPerSecond: 24_000}, 100); d.Members != 24 {
 		t.Errorf("%d members after %d looks at 1.2 times as much, want 24", d.Members, after)
 	}
 }

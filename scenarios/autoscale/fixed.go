@@ -2,27 +2,27 @@ package autoscale
 
 import "time"
 
-// fixedKind is no autoscaler, but for as many members as it says.
+// fixedKind describes an autoscaler that never scales and keeps the configured group size.
 func fixedKind() Kind {
 	return Kind{
-		Name:  "fixed",
-		begin: newFixed,
+		Name:      "fixed",
+		newScaler: newFixedScaler,
 	}
 }
 
-// fixed keeps a group at one size.
-type fixed struct {
+// fixedScaler keeps a consumer group at a constant size.
+type fixedScaler struct {
 	next, interval time.Duration
 	members        int
 }
 
-func newFixed(config *Config, c clock) Scaler {
-	return &fixed{next: c.next, interval: c.every, members: max(config.Min, 1)}
+func newFixedScaler(config *Config, c ticker) Scaler {
+	return &fixedScaler{next: c.next, interval: c.interval, members: max(config.Min, 1)}
 }
 
-func (f *fixed) Next() time.Duration { return f.next }
+func (f *fixedScaler) Next() time.Duration { return f.next }
 
-func (f *fixed) Look(v *View) Decision {
+func (f *fixedScaler) Evaluate(v *GroupState) Decision {
 	f.next += f.interval
-	return Decision{Members: f.members, Saw: float64(v.Members), Wanted: f.members}
+	return Decision{Members: f.members, MetricValue: float64(v.Members), DesiredMembers: f.members}
 }

@@ -6,198 +6,204 @@ import (
 	"time"
 )
 
-// flinkKind is the autoscaler of Flink's Kubernetes operator, 1.15.
+// flinkKind describes the autoscaler of the Flink Kubernetes operator 1.15.
 func flinkKind() Kind {
 	return Kind{
-		Name: "flink", Metrics: []string{"records_per_second"}, Usual: "records_per_second", Partitions: true,
+		Name: "flink", Metrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
 		Keys: []Key{
-			key("catch_up", Time, "in which a backlog is to be gone; 30 min", "30 min"),
-			key("restart_time", Time, "5 min", "5 min"),
-			key("utilization_target", Share, "0.7", "0.7"),
-			key("utilization_min", Share, "0.4", "0.4"),
-			key("utilization_max", Share, "1", "1"),
-			key("max_scale_down_factor", Share, "0.6", "0.6"),
-			key("max_scale_up_factor", Plain, "100000", "100000"),
-			key("scale_down_interval", Time, "1 h", "1 h"),
-			key("metrics_window", Time, "15 min", "15 min"),
-			key("stabilization_interval", Time, "5 min", "5 min"),
-			key("lag_threshold", Time, "backlog that counts as catching up; 30 s", "30 s"),
-			key("backlog_threshold", Time, "backlog that forbids scaling down; 5 min", "5 min"),
-			key("block_ineffective_scaling", Flag, "false", "false"),
-			key("ineffective_threshold", Share, "0.1", "0.1"),
+			newKey("catch_up", DurationValue, "in which a backlog is to be gone; 30 min", "30 min"),
+			newKey("restart_time", DurationValue, "5 min", "5 min"),
+			newKey("utilization_target", FractionValue, "0.7", "0.7"),
+			newKey("utilization_min", FractionValue, "0.4", "0.4"),
+			newKey("utilization_max", FractionValue, "1", "1"),
+			newKey("max_scale_down_factor", FractionValue, "0.6", "0.6"),
+			newKey("max_scale_up_factor", NumberValue, "100000", "100000"),
+			newKey("scale_down_interval", DurationValue, "1 h", "1 h"),
+			newKey("metrics_window", DurationValue, "15 min", "15 min"),
+			newKey("stabilization_interval", DurationValue, "5 min", "5 min"),
+			newKey("lag_threshold", DurationValue, "backlog that counts as catching up; 30 s", "30 s"),
+			newKey("backlog_threshold", DurationValue, "backlog that forbids scaling down; 5 min", "5 min"),
+			newKey("block_ineffective_scaling", BoolValue, "false", "false"),
+			newKey("ineffective_threshold", FractionValue, "0.1", "0.1"),
 		},
-		begin: newFlink,
+		newScaler: newFlinkScaler,
 	}
 }
 
-// flink is the autoscaler of Flink's Kubernetes operator, 1.15, for one source: as many
-// members as keep up, catch up with the backlog in time, and make good for the restart that
-// each change is (flink-autoscaler/.../JobVertexScaler.java, AutoScalerUtils.java).
-type flink struct {
-	clock
-	min, max         int
-	catchUp, restart time.Duration
-	target           float64 // utilization, as are the two between which nothing changes
-	idle, full       float64
-	maxDown, maxUp   float64       // how much a change can be, as a share of the members
-	downInterval     time.Duration // that a removal waits
-	window, settle   time.Duration // of the averages; without them after a change
-	catching         time.Duration // a backlog of that age is one to catch up with
-	backlog          time.Duration // and one of that age forbids to remove anybody
-	ineffective      float64       // share of the expected gain below which no more are added; 0: whatever comes of it
+// flinkScaler is the autoscaler of the Flink Kubernetes operator 1.15, for a single source. It
+// chooses enough members to keep up with the input, clear the backlog in time, and make up for the
+// restart that every rescaling causes (flink-autoscaler/.../JobVertexScaler.java,
+// AutoScalerUtils.java).
+type flinkScaler struct {
+	ticker
+	min, max                       int
+	catchUpTime, restartTime       time.Duration
+	targetUtilization              float64 // utilization to scale to; no scaling happens between minUtilization and maxUtilization
+	minUtilization, maxUtilization float64
+	maxScaleDown, maxScaleUp       float64       // largest step, as a fraction of the group size
+	scaleDownDelay                 time.Duration // how long a scale-down is postponed
+	metricsWindow, stabilization   time.Duration // averaging window; time after a rescaling in which metrics are ignored
+	lagThreshold                   time.Duration // a backlog older than this means that the group is catching up
+	backlogThreshold               time.Duration // a backlog older than this blocks scaling down
+	ineffectiveThreshold           float64       // fraction of the expected gain below which scale-ups stop; 0 disables the check
 
-	traffic traffic
-	delayed delayed[flinkReading]
-	seen    []flinkReading // in the window
-	changed time.Duration
-	fewer   []dated[int] // wanted since the group first was too large
-	before  float64      // what all could process before members were added last
-	hoped   float64      // and what was expected of them
+	estimator         backlogEstimator
+	readings          delayBuffer[flinkReading]
+	windowReadings    []flinkReading // readings in the metrics window
+	lastScaledAt      time.Duration
+	pendingScaleDowns []timestamped[int] // sizes recommended since the group first became too large
+	previousCapacity  float64            // group capacity in records/s before the last scale-up
+	expectedCapacity  float64            // group capacity in records/s expected from the last scale-up
 }
 
-func newFlink(config *Config, c clock) Scaler {
+func newFlinkScaler(config *Config, c ticker) Scaler {
 	p := config.Parameters
-	f := &flink{
-		clock: c, min: config.Min, max: config.Max, catchUp: length(p["catch_up"]), restart: length(p["restart_time"]),
-		target: p["utilization_target"], idle: p["utilization_min"], full: p["utilization_max"],
-		maxDown: p["max_scale_down_factor"], maxUp: p["max_scale_up_factor"], downInterval: length(p["scale_down_interval"]),
-		window: length(p["metrics_window"]), settle: length(p["stabilization_interval"]),
-		catching: length(p["lag_threshold"]), backlog: length(p["backlog_threshold"]),
-		delayed: delayed[flinkReading]{delay: config.MetricDelay}, changed: c.next,
+	f := &flinkScaler{
+		ticker: c, min: config.Min, max: config.Max, catchUpTime: secondsToDuration(p["catch_up"]), restartTime: secondsToDuration(p["restart_time"]),
+		targetUtilization: p["utilization_target"], minUtilization: p["utilization_min"], maxUtilization: p["utilization_max"],
+		maxScaleDown: p["max_scale_down_factor"], maxScaleUp: p["max_scale_up_factor"], scaleDownDelay: secondsToDuration(p["scale_down_interval"]),
+		metricsWindow: secondsToDuration(p["metrics_window"]), stabilization: secondsToDuration(p["stabilization_interval"]),
+		lagThreshold: secondsToDuration(p["lag_threshold"]), backlogThreshold: secondsToDuration(p["backlog_threshold"]),
+		readings: delayBuffer[flinkReading]{delay: config.MetricDelay}, lastScaledAt: c.next,
 	}
 	if config.Flags["block_ineffective_scaling"] {
-		f.ineffective = p["ineffective_threshold"]
+		f.ineffectiveThreshold = p["ineffective_threshold"]
 	}
 	return f
 }
 
 type flinkReading struct {
-	at               time.Duration
-	processed, input float64 // records/s
-	busy             float64 // 0 to 1
-	waits            float64 // records
+	at                       time.Duration
+	processedRate, inputRate float64 // records/s
+	utilization              float64 // 0 to 1
+	backlog                  float64 // records
 }
 
-func (f *flink) Next() time.Duration { return f.next }
+func (f *flinkScaler) Next() time.Duration { return f.next }
 
-func (f *flink) Look(v *View) Decision {
+func (f *flinkScaler) Evaluate(v *GroupState) Decision {
 	now, n := f.next, v.Members
-	f.next += f.every
-	waits := f.traffic.look(now, v)
-	is, good := f.delayed.read(now, flinkReading{now, v.Processed, f.traffic.rate, v.Busy, waits})
-	d := Decision{Members: n, Wanted: n, Held: Waiting}
-	if !good || now < f.changed+f.settle || v.Ready < n || n == 0 || len(v.Partitions) == 0 {
-		f.seen = f.seen[:0]
+	f.next += f.interval
+	backlog := f.estimator.update(now, v)
+	reading, ok := f.readings.read(now, flinkReading{now, v.ProcessedPerSecond, f.estimator.inputRate, v.Utilization, backlog})
+	d := Decision{Members: n, DesiredMembers: n, LimitedBy: Waiting}
+	if !ok || now < f.lastScaledAt+f.stabilization || v.ReadyMembers < n || n == 0 || len(v.Partitions) == 0 {
+		f.windowReadings = f.windowReadings[:0]
 		return d
 	}
-	f.seen = append(f.seen, is)
-	if is.at-f.seen[0].at < f.window {
+	f.windowReadings = append(f.windowReadings, reading)
+	if reading.at-f.windowReadings[0].at < f.metricsWindow {
 		return d
 	}
-	average := f.average()
-	f.seen = slices.Delete(f.seen, 0, 1)
-	able := f.able(average)
-	if able == 0 {
-		d.Held = Blind
+	average := f.windowAverage()
+	f.windowReadings = slices.Delete(f.windowReadings, 0, 1)
+	capacity := f.processingCapacity(average)
+	if capacity == 0 {
+		d.LimitedBy = MetricUnavailable
 		return d
 	}
-	d.Saw = average.processed / float64(n)
-	d.Wanted, d.Held = f.wants(n, able, average.input, average.waits, numberOf(v.Partitions))
+	d.MetricValue = average.processedRate / float64(n)
+	d.DesiredMembers, d.LimitedBy = f.desiredMembers(n, capacity, average.inputRate, average.backlog, partitionCount(v.Partitions))
 	switch {
-	case d.Wanted > n:
-		f.fewer = f.fewer[:0]
-		if f.ineffective > 0 && f.hoped > 0 && able-f.before < f.ineffective*(f.hoped-f.before) {
-			d.Held = Limited
+	case d.DesiredMembers > n:
+		f.pendingScaleDowns = f.pendingScaleDowns[:0]
+		if f.ineffectiveThreshold > 0 && f.expectedCapacity > 0 && capacity-f.previousCapacity < f.ineffectiveThreshold*(f.expectedCapacity-f.previousCapacity) {
+			d.LimitedBy = LimitedByPolicy
 			return d
 		}
-		f.before, f.hoped = able, able*float64(d.Wanted)/float64(n)
-	case d.Wanted == n:
-		f.fewer = f.fewer[:0]
+		f.previousCapacity, f.expectedCapacity = capacity, capacity*float64(d.DesiredMembers)/float64(n)
+	case d.DesiredMembers == n:
+		f.pendingScaleDowns = f.pendingScaleDowns[:0]
 		return d
 	default:
-		f.fewer = append(f.fewer, dated[int]{now, d.Wanted})
-		if now < f.fewer[0].at+f.downInterval {
-			d.Held = Stabilizing
+		f.pendingScaleDowns = append(f.pendingScaleDowns, timestamped[int]{now, d.DesiredMembers})
+		if now < f.pendingScaleDowns[0].at+f.scaleDownDelay {
+			d.LimitedBy = Stabilizing
 			return d
 		}
-		for _, w := range f.fewer {
-			d.Wanted = max(d.Wanted, w.is)
+		for _, w := range f.pendingScaleDowns {
+			d.DesiredMembers = max(d.DesiredMembers, w.value)
 		}
-		f.fewer = f.fewer[:0]
+		f.pendingScaleDowns = f.pendingScaleDowns[:0]
 	}
-	d.Members, f.changed = d.Wanted, now
+	d.Members, f.lastScaledAt = d.DesiredMembers, now
 	return d
 }
 
-// average is that of the window, but for the backlog, which is the last.
-func (f *flink) average() flinkReading {
+// windowAverage returns the mean of the readings in the metrics window. The backlog is not
+// averaged, but taken from the latest reading.
+func (f *flinkScaler) windowAverage() flinkReading {
 	var sum flinkReading
-	for _, r := range f.seen {
-		sum.processed, sum.busy, sum.input = sum.processed+r.processed, sum.busy+r.busy, sum.input+r.input
+	for _, r := range f.windowReadings {
+		sum.processedRate, sum.utilization, sum.inputRate = sum.processedRate+r.processedRate, sum.utilization+r.utilization, sum.inputRate+r.inputRate
 	}
-	looks := float64(len(f.seen))
-	return flinkReading{processed: sum.processed / looks, busy: sum.busy / looks, input: sum.input / looks, waits: f.seen[len(f.seen)-1].waits}
+	count := float64(len(f.windowReadings))
+	return flinkReading{processedRate: sum.processedRate / count, utilization: sum.utilization / count, inputRate: sum.inputRate / count, backlog: f.windowReadings[len(f.windowReadings)-1].backlog}
 }
 
-// able is how many records a second all members could process: by how busy they are, or by
-// what they do where they have more than enough to do and the first says much more.
-func (f *flink) able(r flinkReading) float64 {
-	if r.busy == 0 {
+// processingCapacity estimates how many records per second the group could process, as its
+// processing rate divided by its utilization. If the group is catching up and this estimate is much
+// higher than the observed rate, it returns the observed rate.
+func (f *flinkScaler) processingCapacity(r flinkReading) float64 {
+	if r.utilization == 0 {
 		return 0
 	}
-	able := r.processed / r.busy
-	if r.waits > r.input*f.catching.Seconds() && able > 1.15*r.processed {
-		return r.processed
+	capacity := r.processedRate / r.utilization
+	if r.backlog > r.inputRate*f.lagThreshold.Seconds() && capacity > 1.15*r.processedRate {
+		return r.processedRate
 	}
-	return able
+	return capacity
 }
 
-// needs is how many records a second they are to be able to process at a utilization.
-func (f *flink) needs(input, waits, utilization float64, restarts bool) float64 {
-	needs := waits/f.catchUp.Seconds() + input/utilization
-	if restarts {
-		needs += input * f.restart.Seconds() / f.catchUp.Seconds()
+// requiredCapacity returns the capacity, in records per second, that the group needs to handle the
+// input at the given utilization and to clear the backlog in time.
+func (f *flinkScaler) requiredCapacity(input, backlog, utilization float64, includeRestart bool) float64 {
+	required := backlog/f.catchUpTime.Seconds() + input/utilization
+	if includeRestart {
+		required += input * f.restartTime.Seconds() / f.catchUpTime.Seconds()
 	}
-	return needs
+	return required
 }
 
-// wants is how many members there should be instead of n.
-func (f *flink) wants(n int, able, input, waits float64, partitions int) (int, Brake) {
-	least, most := f.needs(input, waits, f.full, false), f.needs(input, waits, f.idle, true)
-	if waits > input*f.backlog.Seconds() {
-		least, most = f.needs(input, waits, 1, false), math.Inf(1)
+// desiredMembers returns the size that a group of n members should be scaled to, and what limited
+// it.
+func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, partitions int) (int, LimitReason) {
+	minCapacity, maxCapacity := f.requiredCapacity(input, backlog, f.maxUtilization, false), f.requiredCapacity(input, backlog, f.minUtilization, true)
+	if backlog > input*f.backlogThreshold.Seconds() {
+		minCapacity, maxCapacity = f.requiredCapacity(input, backlog, 1, false), math.Inf(1)
 	}
-	if able >= least && able <= most {
-		return n, Within
+	if capacity >= minCapacity && capacity <= maxCapacity {
+		return n, WithinTolerance
 	}
-	scale := min(max(f.needs(input, waits, f.target, true)/able, 1-f.maxDown), 1+f.maxUp)
-	top := min(f.max, partitions)
-	asked := int(math.Ceil(float64(n) * scale))
-	wanted := min(max(asked, f.min), top)
-	even := aligned(wanted, partitions, top)
+	scale := min(max(f.requiredCapacity(input, backlog, f.targetUtilization, true)/capacity, 1-f.maxScaleDown), 1+f.maxScaleUp)
+	maxMembers := min(f.max, partitions)
+	unclamped := int(math.Ceil(float64(n) * scale))
+	desired := min(max(unclamped, f.min), maxMembers)
+	aligned := alignToPartitions(desired, partitions, maxMembers)
 	switch {
-	case wanted > n && even <= n || wanted < n && even >= n || wanted == n && asked > n && top == partitions:
-		return n, AtPartitions // dividing them evenly would turn it round
-	case wanted < asked:
-		return even, AtMaximum
-	case wanted > asked:
-		return even, AtMinimum
+	case desired > n && aligned <= n || desired < n && aligned >= n || desired == n && unclamped > n && maxMembers == partitions:
+		return n, AtPartitionCount // aligning to the partition count would reverse the direction
+	case desired < unclamped:
+		return aligned, AtMaximum
+	case desired > unclamped:
+		return aligned, AtMinimum
 	}
-	return even, Free
+	return aligned, NotLimited
 }
 
-// aligned is the next number that divides the partitions, or the least that gives the busiest
-// member no more of them.
-func aligned(wanted, partitions, most int) int {
-	for n := wanted; n <= most; n++ {
+// alignToPartitions returns the smallest size from desired to maxMembers that divides the partition
+// count. If there is none, it returns the smallest size that gives the busiest member no more
+// partitions than desired does.
+func alignToPartitions(desired, partitions, maxMembers int) int {
+	for n := desired; n <= maxMembers; n++ {
 		if partitions%n == 0 {
 			return n
 		}
 	}
-	for n := wanted; n > 1; n-- {
-		if partitions/(n-1) > partitions/wanted {
+	for n := desired; n > 1; n-- {
+		if partitions/(n-1) > partitions/desired {
 			return n
 		}
 	}
-	return wanted
+	return desired
 }

@@ -6,85 +6,88 @@ import (
 	"time"
 )
 
-// A Behavior is the behavior block of a HorizontalPodAutoscaler, with what the API server
-// fills in (pkg/apis/autoscaling/v2/defaults.go).
+// A Behavior is the behavior block of a HorizontalPodAutoscaler, including the defaults that the
+// API server fills in (pkg/apis/autoscaling/v2/defaults.go).
 type Behavior struct{ Up, Down ScalingRules }
 
-// ScalingRules are those of one direction.
+// ScalingRules holds an HPA's rules for one direction, either scaling up or scaling down.
 type ScalingRules struct {
 	Window    time.Duration // stabilizationWindowSeconds
 	Tolerance float64
-	Select    Selection
+	Select    SelectPolicy
 	Policies  []ScalingPolicy
 }
 
-// A ScalingPolicy allows so many members in a period, or such a share of them.
+// A ScalingPolicy limits the change in group size per period, either to a number of members or to a
+// fraction of the group.
 type ScalingPolicy struct {
 	Members int
-	Share   float64 // 0: it counts members
+	Share   float64 // fraction of the group; if 0, Members applies
 	Period  time.Duration
 }
 
-// A Selection says which of several policies counts.
-type Selection uint8
+// A SelectPolicy determines which of several scaling policies applies.
+type SelectPolicy uint8
 
-// Selections.
+// Values of SelectPolicy.
 const (
-	MostChange  Selection = iota + 1 // Max
-	LeastChange                      // Min
-	NoChange                         // Disabled
+	SelectMax      SelectPolicy = iota + 1 // the policy that allows the largest change
+	SelectMin                              // the policy that allows the smallest change
+	SelectDisabled                         // no scaling in this direction
 )
 
-// OrdinaryBehavior is what the API server makes of an empty block.
-func OrdinaryBehavior(tolerance float64) Behavior {
+// DefaultBehavior returns the defaults that the API server fills into an empty behavior block.
+func DefaultBehavior(tolerance float64) Behavior {
 	const period = 15 * time.Second
 	return Behavior{
-		Up:   ScalingRules{0, tolerance, MostChange, []ScalingPolicy{{Members: 4, Period: period}, {Share: 1, Period: period}}},
-		Down: ScalingRules{300 * time.Second, tolerance, MostChange, []ScalingPolicy{{Share: 1, Period: period}}},
+		Up:   ScalingRules{0, tolerance, SelectMax, []ScalingPolicy{{Members: 4, Period: period}, {Share: 1, Period: period}}},
+		Down: ScalingRules{300 * time.Second, tolerance, SelectMax, []ScalingPolicy{{Share: 1, Period: period}}},
 	}
 }
 
-// podKeys are those of each HorizontalPodAutoscaler. All but the first three are of its behavior block, which is there if
-// one of them is given.
-func podKeys() []Key {
+// hpaKeys returns the configuration keys of a HorizontalPodAutoscaler. All but the first three
+// belong to its behavior block, which exists if any of them is set.
+func hpaKeys() []Key {
 	return []Key{
-		later(key("requests", Quantity, "processors that a member's pod requests, as 500m, of which cpu is then a share", "")),
-		later(key("limits", Quantity, "processors that it may use", "")),
-		key("tolerance", Tolerance, "relative error that changes nothing; 0.1", "0.1"),
-		key("scale_up_stabilization_window", Time, "0 s", "0 s"),
-		key("scale_down_stabilization_window", Time, "300 s", "300 s"),
-		key("scale_up_percent", Share, "of the members, in a period; 100 %, if there is no scale_up_pods", "100 %"),
-		key("scale_up_pods", Whole, "members, in a period; 4, if there is no scale_up_percent", "4"),
-		key("scale_up_period", Span, "15 s", "15 s"),
-		key("scale_up_select_policy", Word, "max", "max", "max", "min", "disabled"),
-		key("scale_down_percent", Share, "of the members, in a period; 100 %, if there is no scale_down_pods", "100 %"),
-		key("scale_down_pods", Whole, "members, in a period; 0 for no such policy", "0"),
-		key("scale_down_period", Span, "15 s", "15 s"),
-		key("scale_down_select_policy", Word, "max", "max", "max", "min", "disabled"),
+		omitDefault(newKey("requests", QuantityValue, "processors that a member's pod requests, as 500m, of which cpu is then a share", "")),
+		omitDefault(newKey("limits", QuantityValue, "processors that it may use", "")),
+		newKey("tolerance", ToleranceValue, "relative error that changes nothing; 0.1", "0.1"),
+		newKey("scale_up_stabilization_window", DurationValue, "0 s", "0 s"),
+		newKey("scale_down_stabilization_window", DurationValue, "300 s", "300 s"),
+		newKey("scale_up_percent", FractionValue, "of the members, in a period; 100 %, if there is no scale_up_pods", "100 %"),
+		newKey("scale_up_pods", IntValue, "members, in a period; 4, if there is no scale_up_percent", "4"),
+		newKey("scale_up_period", IntervalValue, "15 s", "15 s"),
+		newKey("scale_up_select_policy", EnumValue, "max", "max", "max", "min", "disabled"),
+		newKey("scale_down_percent", FractionValue, "of the members, in a period; 100 %, if there is no scale_down_pods", "100 %"),
+		newKey("scale_down_pods", IntValue, "members, in a period; 0 for no such policy", "0"),
+		newKey("scale_down_period", IntervalValue, "15 s", "15 s"),
+		newKey("scale_down_select_policy", EnumValue, "max", "max", "max", "min", "disabled"),
 	}
 }
 
-// hpa is a HorizontalPodAutoscaler of Kubernetes: what its controller makes of the members
-// that a metric asks for (pkg/controller/podautoscaler/horizontal.go).
-type hpa struct {
-	min, max  int
-	tolerance float64      // of the controller, both ways
-	behavior  *Behavior    // nil: none
-	asked     []dated[int] // what the metric asked for, the oldest first
-	added     []dated[int] // changes, with a behavior block
-	removed   []dated[int]
+// hpaController models the Kubernetes HorizontalPodAutoscaler controller. It applies stabilization
+// and scaling limits to the size that a metric recommends
+// (pkg/controller/podautoscaler/horizontal.go).
+type hpaController struct {
+	min, max        int
+	tolerance       float64            // the controller's default, used in both directions
+	behavior        *Behavior          // nil if there is no behavior block
+	recommendations []timestamped[int] // recent desired sizes, oldest first
+	scaleUpEvents   []timestamped[int] // recorded only if there is a behavior block
+	scaleDownEvents []timestamped[int]
 }
 
-func newHPA(config *Config) hpa {
-	return hpa{min: max(1, config.Min), max: config.Max, tolerance: config.Parameters["tolerance"], behavior: config.Behavior}
+func newHPAController(config *Config) hpaController {
+	return hpaController{min: max(1, config.Min), max: config.Max, tolerance: config.Parameters["tolerance"], behavior: config.Behavior}
 }
 
-// DownscaleWindow is for how long the controller removes nobody whom a metric wanted, without a behavior block
+// DownscaleWindow is the scale-down stabilization window of an HPA without a behavior block
 // (--horizontal-pod-autoscaler-downscale-stabilization).
 const DownscaleWindow = 300 * time.Second
 
-// within reports whether the ratio of a metric to its target changes nothing.
-func (h *hpa) within(ratio float64) bool {
+// isWithinTolerance reports whether the ratio of a metric to its target is too close to 1 to
+// trigger scaling.
+func (h *hpaController) isWithinTolerance(ratio float64) bool {
 	up, down := h.tolerance, h.tolerance
 	if h.behavior != nil {
 		up, down = h.behavior.Up.Tolerance, h.behavior.Down.Tolerance
@@ -92,140 +95,143 @@ func (h *hpa) within(ratio float64) bool {
 	return 1-down <= ratio && ratio <= 1+up
 }
 
-// sync turns what a metric asks for into the next number of members.
-func (h *hpa) sync(now time.Duration, n, asked int) (int, Brake) {
-	if len(h.asked) == 0 {
-		h.asked = append(h.asked, dated[int]{now, n})
+// sync returns the next size of a group of n members, given the size that the metrics recommend.
+func (h *hpaController) sync(now time.Duration, n, desired int) (int, LimitReason) {
+	if len(h.recommendations) == 0 {
+		h.recommendations = append(h.recommendations, timestamped[int]{now, n})
 	}
 	switch {
-	case n == 0: // somebody else has switched it off
-		return 0, Free
+	case n == 0: // an HPA is disabled while its target is scaled to zero
+		return 0, NotLimited
 	case n > h.max:
-		return h.change(now, n, h.max), AtMaximum
+		return h.recordScaleEvent(now, n, h.max), AtMaximum
 	case n < h.min:
-		return h.change(now, n, h.min), AtMinimum
+		return h.recordScaleEvent(now, n, h.min), AtMinimum
 	}
-	settled, least, most := h.settle(now, n, asked), h.min, h.max
+	stabilized, lower, upper := h.stabilize(now, n, desired), h.min, h.max
 	if h.behavior == nil {
-		most = min(most, max(2*n, 4)) // scaleUpLimitFactor, scaleUpLimitMinimum
+		upper = min(upper, max(2*n, 4)) // scaleUpLimitFactor, scaleUpLimitMinimum
 	} else {
-		least, most = max(least, h.floor(now, n)), min(most, h.ceiling(now, n))
+		lower, upper = max(lower, h.scaleDownLimit(now, n)), min(upper, h.scaleUpLimit(now, n))
 	}
-	to := min(max(settled, least), most)
+	to := min(max(stabilized, lower), upper)
 	switch {
-	case to < settled && most == h.max:
-		return h.change(now, n, to), AtMaximum
-	case to > settled && least == h.min:
-		return h.change(now, n, to), AtMinimum
-	case to != settled:
-		return h.change(now, n, to), Limited
-	case settled != asked:
-		return h.change(now, n, to), Stabilizing
+	case to < stabilized && upper == h.max:
+		return h.recordScaleEvent(now, n, to), AtMaximum
+	case to > stabilized && lower == h.min:
+		return h.recordScaleEvent(now, n, to), AtMinimum
+	case to != stabilized:
+		return h.recordScaleEvent(now, n, to), LimitedByPolicy
+	case stabilized != desired:
+		return h.recordScaleEvent(now, n, to), Stabilizing
 	}
-	return h.change(now, n, to), Free
+	return h.recordScaleEvent(now, n, to), NotLimited
 }
 
-// settle weighs what is asked for against what was asked for lately, and remembers it.
-func (h *hpa) settle(now time.Duration, n, asked int) int {
-	h.asked = since(h.asked, now-h.window())
-	settled := asked
-	if h.behavior == nil { // the highest, and even if it is above n
-		for _, a := range h.asked {
+// stabilize records the desired size and returns it adjusted by the recommendations in the
+// stabilization window.
+func (h *hpaController) stabilize(now time.Duration, n, desired int) int {
+	h.recommendations = pruneBefore(h.recommendations, now-h.stabilizationWindow())
+	stabilized := desired
+	if h.behavior == nil { // use the highest recent recommendation, even if it exceeds n
+		for _, a := range h.recommendations {
 			if a.at >= now-DownscaleWindow {
-				settled = max(settled, a.is)
+				stabilized = max(stabilized, a.value)
 			}
 		}
-	} else { // n, as far as it lies between the lowest and the highest
-		low, high := asked, asked
-		for _, a := range h.asked {
+	} else { // clamp n between the lowest and highest recent recommendations
+		low, high := desired, desired
+		for _, a := range h.recommendations {
 			if a.at > now-h.behavior.Up.Window {
-				low = min(low, a.is)
+				low = min(low, a.value)
 			}
 			if a.at > now-h.behavior.Down.Window {
-				high = max(high, a.is)
+				high = max(high, a.value)
 			}
 		}
-		settled = min(max(n, low), high)
+		stabilized = min(max(n, low), high)
 	}
-	h.asked = append(h.asked, dated[int]{now, asked})
-	return settled
+	h.recommendations = append(h.recommendations, timestamped[int]{now, desired})
+	return stabilized
 }
 
-// window is how long it remembers what was asked for.
-func (h *hpa) window() time.Duration {
+// stabilizationWindow returns how long the controller keeps recommendations.
+func (h *hpaController) stabilizationWindow() time.Duration {
 	if h.behavior == nil {
 		return DownscaleWindow
 	}
 	return max(h.behavior.Up.Window, h.behavior.Down.Window)
 }
 
-// since leaves out what is older, once that is half of it.
-func since[T any](all []dated[T], from time.Duration) []dated[T] {
-	old := 0
-	for old < len(all) && all[old].at < from {
-		old++
+// pruneBefore removes the entries older than cutoff, but only once they make up at least half of
+// the slice.
+func pruneBefore[T any](entries []timestamped[T], cutoff time.Duration) []timestamped[T] {
+	expired := 0
+	for expired < len(entries) && entries[expired].at < cutoff {
+		expired++
 	}
-	if 2*old < len(all) {
-		return all
+	if 2*expired < len(entries) {
+		return entries
 	}
-	return slices.Delete(all, 0, old)
+	return slices.Delete(entries, 0, expired)
 }
 
-// ceiling is how many members the policies allow at most.
-func (h *hpa) ceiling(now time.Duration, n int) int {
+// scaleUpLimit returns the largest group size that the scale-up policies allow.
+func (h *hpaController) scaleUpLimit(now time.Duration, n int) int {
 	rules := &h.behavior.Up
 	limit := n
 	for i, p := range rules.Policies {
-		allowed := h.began(now, n, p.Period) + p.Members
+		allowed := h.membersAtPeriodStart(now, n, p.Period) + p.Members
 		if p.Share > 0 {
-			allowed = int(math.Ceil(float64(h.began(now, n, p.Period)) * (1 + p.Share)))
+			allowed = int(math.Ceil(float64(h.membersAtPeriodStart(now, n, p.Period)) * (1 + p.Share)))
 		}
-		if i == 0 || rules.Select == MostChange && allowed > limit || rules.Select == LeastChange && allowed < limit {
+		if i == 0 || rules.Select == SelectMax && allowed > limit || rules.Select == SelectMin && allowed < limit {
 			limit = allowed
 		}
 	}
-	if rules.Select == NoChange {
+	if rules.Select == SelectDisabled {
 		return n
 	}
 	return max(limit, n)
 }
 
-// floor is how many members the policies leave at least.
-func (h *hpa) floor(now time.Duration, n int) int {
+// scaleDownLimit returns the smallest group size that the scale-down policies allow.
+func (h *hpaController) scaleDownLimit(now time.Duration, n int) int {
 	rules := &h.behavior.Down
 	limit := n
 	for i, p := range rules.Policies {
-		allowed := h.began(now, n, p.Period) - p.Members
+		allowed := h.membersAtPeriodStart(now, n, p.Period) - p.Members
 		if p.Share > 0 {
-			allowed = int(float64(h.began(now, n, p.Period)) * (1 - p.Share))
+			allowed = int(float64(h.membersAtPeriodStart(now, n, p.Period)) * (1 - p.Share))
 		}
-		if i == 0 || rules.Select == MostChange && allowed < limit || rules.Select == LeastChange && allowed > limit {
+		if i == 0 || rules.Select == SelectMax && allowed < limit || rules.Select == SelectMin && allowed > limit {
 			limit = allowed
 		}
 	}
-	if rules.Select == NoChange {
+	if rules.Select == SelectDisabled {
 		return n
 	}
 	return min(limit, n)
 }
 
-// began is how many members there were at the beginning of a period that ends now.
-func (h *hpa) began(now time.Duration, n int, period time.Duration) int {
-	for _, a := range h.added {
+// membersAtPeriodStart returns the group size at the start of a period that ends now.
+func (h *hpaController) membersAtPeriodStart(now time.Duration, n int, period time.Duration) int {
+	for _, a := range h.scaleUpEvents {
 		if a.at > now-period {
-			n -= a.is
+			n -= a.value
 		}
 	}
-	for _, r := range h.removed {
+	for _, r := range h.scaleDownEvents {
 		if r.at > now-period {
-			n += r.is
+			n += r.value
 		}
 	}
 	return n
 }
 
-// change remembers a change as long as a policy may ask for it.
-func (h *hpa) change(now time.Duration, from, to int) int {
+// recordScaleEvent records a size change, which is kept for the longest policy period, and returns
+// the new size.
+func (h *hpaController) recordScaleEvent(now time.Duration, from, to int) int {
 	if h.behavior == nil || from == to {
 		return to
 	}
@@ -235,11 +241,11 @@ func (h *hpa) change(now time.Duration, from, to int) int {
 			longest = max(longest, p.Period)
 		}
 	}
-	h.added, h.removed = since(h.added, now-longest), since(h.removed, now-longest)
+	h.scaleUpEvents, h.scaleDownEvents = pruneBefore(h.scaleUpEvents, now-longest), pruneBefore(h.scaleDownEvents, now-longest)
 	if to > from {
-		h.added = append(h.added, dated[int]{now, to - from})
+		h.scaleUpEvents = append(h.scaleUpEvents, timestamped[int]{now, to - from})
 	} else {
-		h.removed = append(h.removed, dated[int]{now, from - to})
+		h.scaleDownEvents = append(h.scaleDownEvents, timestamped[int]{now, from - to})
 	}
 	return to
 }

@@ -2,107 +2,108 @@ package autoscale
 
 import "math"
 
-// kedaLag is KEDA's kafka scaler: what it makes of a group's offsets
+// kedaLagReader models KEDA's Kafka scaler, which computes lag from a group's offsets
 // (pkg/scalers/kafka_scaler.go).
-type kedaLag struct {
-	threshold      float64 // lagThreshold
-	earliest       bool    // offsetResetPolicy
-	fromStart      bool    // from 2.21 on: of a group that never committed, counted from the log's start
-	zeroOnInvalid  bool    // scaleToZeroOnInvalidOffset
-	skipPersistent bool    // excludePersistentLag
-	idleConsumers  bool    // allowIdleConsumers
-	onlyLagging    bool    // limitToPartitionsWithLag
-	even           bool    // ensureEvenDistributionOfPartitions
-	before         []int64 // committed offsets of the last read, whoever asked
+type kedaLagReader struct {
+	threshold                float64 // lagThreshold
+	resetToEarliest          bool    // offsetResetPolicy is earliest
+	countFromLogStart        bool    // KEDA 2.21 and later: without a commit, lag counts from the log start offset
+	zeroOnInvalidOffset      bool    // scaleToZeroOnInvalidOffset
+	excludePersistentLag     bool    // ignore partitions whose committed offset has not moved
+	allowIdleConsumers       bool    // allow more members than partitions
+	limitToLaggingPartitions bool    // limitToPartitionsWithLag
+	evenDistribution         bool    // ensureEvenDistributionOfPartitions
+	previousOffsets          []int64 // committed offsets at the last read by the operator or the HPA
 }
 
-// A kedaReading is what the scaler says of a group.
+// A kedaReading holds the values that a KEDA trigger reports for a group.
 type kedaReading struct {
-	total  float64 // for the HPA
-	uncut  float64 // before the number of partitions limits it
-	active float64 // for the operator
+	total           float64 // value reported to the HPA
+	uncapped        float64 // total before it is capped by the partition count
+	activationValue float64 // value that the operator compares with the activation threshold
 }
 
-// read takes a look at the offsets.
-func (k *kedaLag) read(partitions []Offsets) kedaReading {
-	if !k.skipPersistent && !k.onlyLagging {
-		total := k.sum(partitions)
-		return k.limited(total, total, numberOf(partitions), 0)
+// read computes the lag that KEDA reports for the given offsets.
+func (k *kedaLagReader) read(partitions []PartitionOffsets) kedaReading {
+	if !k.excludePersistentLag && !k.limitToLaggingPartitions {
+		total := k.totalLag(partitions)
+		return k.capLag(total, total, partitionCount(partitions), 0)
 	}
-	for len(k.before) < len(partitions) {
-		k.before = append(k.before, NotCommitted)
+	for len(k.previousOffsets) < len(partitions) {
+		k.previousOffsets = append(k.previousOffsets, NotCommitted)
 	}
-	var total, active int64
+	var total, activationLag int64
 	lagging := 0
 	for i := range partitions {
 		p := &partitions[i]
-		behind := k.behind(p)
-		counts := behind
-		if k.skipPersistent && p.Committed != NotCommitted && k.before[i] == p.Committed {
-			counts = 0
+		lag := k.partitionLag(p)
+		countedLag := lag
+		if k.excludePersistentLag && p.Committed != NotCommitted && k.previousOffsets[i] == p.Committed {
+			countedLag = 0
 		}
-		k.before[i] = p.Committed
-		total, active = total+counts, active+behind
-		if counts > 0 {
+		k.previousOffsets[i] = p.Committed
+		total, activationLag = total+countedLag, activationLag+lag
+		if countedLag > 0 {
 			lagging++
 		}
 	}
-	return k.limited(float64(max(0, total)), float64(active), len(partitions), lagging)
+	return k.capLag(float64(max(0, total)), float64(activationLag), len(partitions), lagging)
 }
 
-// sum is the lag of all partitions.
-func (k *kedaLag) sum(partitions []Offsets) float64 {
+// totalLag returns the sum of the lag of all partitions.
+func (k *kedaLagReader) totalLag(partitions []PartitionOffsets) float64 {
 	var total int64
 	for i := range partitions {
 		if p := &partitions[i]; p.Committed != NotCommitted {
 			total += p.End - p.Committed
 		} else {
-			total += k.behind(p)
+			total += k.partitionLag(p)
 		}
 	}
 	return float64(max(0, total))
 }
 
-// behind is the lag of a partition, even if the group never has committed an offset there.
-func (k *kedaLag) behind(p *Offsets) int64 {
+// partitionLag returns the lag that KEDA reports for a partition, including one without a committed
+// offset.
+func (k *kedaLagReader) partitionLag(p *PartitionOffsets) int64 {
 	switch {
 	case p.Committed != NotCommitted:
 		return p.End - p.Committed
-	case k.zeroOnInvalid:
+	case k.zeroOnInvalidOffset:
 		return 0
-	case !k.earliest:
+	case !k.resetToEarliest:
 		return 1
-	case k.fromStart:
+	case k.countFromLogStart:
 		return p.End - p.Start
 	}
 	return p.End
 }
 
-// limited keeps the HPA from asking for more members than there are partitions: it cuts the
-// lag, and not the members, so that up to one threshold more slips through.
-func (k *kedaLag) limited(total, active float64, partitions, lagging int) kedaReading {
-	seen := kedaReading{total: total, uncut: total, active: active}
-	if k.idleConsumers && !k.onlyLagging && !k.even {
-		return seen
+// capLag keeps the HPA from requesting more members than there are partitions. Like KEDA, it caps
+// the lag rather than the group size, so up to one extra threshold of lag gets through.
+func (k *kedaLagReader) capLag(total, activationLag float64, partitions, lagging int) kedaReading {
+	reading := kedaReading{total: total, uncapped: total, activationValue: activationLag}
+	if k.allowIdleConsumers && !k.limitToLaggingPartitions && !k.evenDistribution {
+		return reading
 	}
-	if k.even {
-		seen.total = k.threshold * float64(evenly(partitions, total/k.threshold))
+	if k.evenDistribution {
+		reading.total = k.threshold * float64(evenGroupSize(partitions, total/k.threshold))
 	}
 	bound := partitions
-	if k.onlyLagging {
+	if k.limitToLaggingPartitions {
 		bound = lagging
 	}
-	if math.Floor(seen.total/k.threshold) > float64(bound) {
-		seen.total = float64(bound) * k.threshold
+	if math.Floor(reading.total/k.threshold) > float64(bound) {
+		reading.total = float64(bound) * k.threshold
 	}
-	return seen
+	return reading
 }
 
-// evenly is the least number of members, of those that get equally many partitions, that is
-// enough; all partitions have one each where none is.
-func evenly(partitions int, enough float64) int {
+// evenGroupSize returns the smallest divisor of the partition count that is at least needed, or the
+// partition count if there is none.
+func evenGroupSize(partitions int, needed float64) int {
 	for n := 1; n < partitions; n++ {
-		if partitions%n == 0 && float64(n) >= enough {
+		if partitions%n == 0 && float64(n) >= needed {
 			return n
 		}
 	}

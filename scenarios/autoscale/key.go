@@ -2,48 +2,49 @@ package autoscale
 
 import "strings"
 
-// A Key is one that some kinds have beside those of all, with the default of the system that it comes from.
+// A Key is a configuration key that is specific to some kinds of autoscaler. Its default is that of
+// the real system.
 type Key struct {
-	Name     string
-	Unit     Unit
-	Doc      string
-	Standard string   // the default as a file would write it; "" where there is none
-	Words    []string // of a Word
-	Later    bool     // learned after others of its kind: a Spec is without it at its default, and keeps its hash
+	Name          string
+	Type          ValueType
+	Doc           string
+	Default       string   // as written in a scenario file; "" if there is no default
+	AllowedValues []string // choices of an EnumValue key
+	OmitDefault   bool     // left out of the Spec at its default, so that older scenarios keep their hash
 }
 
-func key(name string, unit Unit, doc, standard string, words ...string) Key {
-	return Key{Name: name, Unit: unit, Doc: doc, Standard: standard, Words: words}
+func newKey(name string, valueType ValueType, doc, defaultValue string, allowed ...string) Key {
+	return Key{Name: name, Type: valueType, Doc: doc, Default: defaultValue, AllowedValues: allowed}
 }
 
-func later(k Key) Key {
-	k.Later = true
+func omitDefault(k Key) Key {
+	k.OmitDefault = true
 	return k
 }
 
-// Required reports whether an autoscaler must have it.
-func (k *Key) Required() bool { return k.Standard == "" && !k.Later }
+// IsRequired reports whether a scenario must set the key.
+func (k *Key) IsRequired() bool { return k.Default == "" && !k.OmitDefault }
 
-// OfBehavior reports whether it is one of a HorizontalPodAutoscaler's behavior block.
-func (k *Key) OfBehavior() bool {
+// IsBehaviorKey reports whether the key belongs to the behavior block of a HorizontalPodAutoscaler.
+func (k *Key) IsBehaviorKey() bool {
 	return strings.HasPrefix(k.Name, "scale_up_") || strings.HasPrefix(k.Name, "scale_down_")
 }
 
-// A Unit is how a key's value is written.
-type Unit uint8
+// A ValueType is the format of a configuration key's value.
+type ValueType uint8
 
-// Units.
+// Values of ValueType.
 const (
-	Plain Unit = iota + 1
-	Whole
-	Positive // whole and above 0
-	Share
-	Time
-	Span      // a time of 1 ms or more
-	InMetric  // with the unit of the autoscaler's metric
-	AboveZero // likewise, and above 0
-	Quantity  // of Kubernetes
-	Tolerance // a share, or a quantity of Kubernetes
-	Flag
-	Word
+	NumberValue ValueType = iota + 1
+	IntValue
+	PositiveIntValue // an integer above 0
+	FractionValue
+	DurationValue
+	IntervalValue       // a duration of at least 1 ms
+	MetricValue         // a value in the unit of the autoscaler's metric
+	PositiveMetricValue // a value above 0 in the unit of the autoscaler's metric
+	QuantityValue       // a Kubernetes quantity, such as 500m
+	ToleranceValue      // a fraction or a Kubernetes quantity
+	BoolValue
+	EnumValue
 )

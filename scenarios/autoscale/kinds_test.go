@@ -7,42 +7,44 @@ import (
 	"time"
 )
 
-// following is an autoscaler that follows the records that a member processes.
-func following(kind string, parameters map[string]float64) Scaler {
+// newThroughputScaler returns an autoscaler of the given kind that tracks records per second per
+// member.
+func newThroughputScaler(kind string, parameters map[string]float64) Scaler {
 	return New(&Config{
 		Kind: kind, Min: 2, Max: 100, Interval: 15 * time.Second, Metric: "records_per_second", Target: 1000, Parameters: parameters,
 	}, 0)
 }
 
-// loads lets an autoscaler look at members that get so many records a second, and can process
-// 1190 each. It returns the numbers of members that the group goes through, and when.
-func loads(s Scaler, n int, until time.Duration, rate func(time.Duration) float64) (visited []int, at []time.Duration) {
-	const able = 1190
-	backlog, before := 0.0, time.Duration(0)
+// simulateLoad runs an autoscaler on a group that receives rate records per second and whose
+// members can each process 1190. It returns each new group size and the time of the change.
+func simulateLoad(s Scaler, n int, until time.Duration, rate func(time.Duration) float64) (groupSizes []int, at []time.Duration) {
+	const memberCapacity = 1190
+	backlog, previous := 0.0, time.Duration(0)
 	for s.Next() <= until {
 		now := s.Next()
-		step := (now - before).Seconds()
+		step := (now - previous).Seconds()
 		backlog += rate(now) * step
-		done := min(backlog, able*float64(n)*step)
-		backlog, before = backlog-done, now
-		v := View{Members: n, Ready: n, Processed: done / max(step, 1)}
-		if d := s.Look(&v); d.Members != n {
+		processed := min(backlog, memberCapacity*float64(n)*step)
+		backlog, previous = backlog-processed, now
+		v := GroupState{Members: n, ReadyMembers: n, ProcessedPerSecond: processed / max(step, 1)}
+		if d := s.Evaluate(&v); d.Members != n {
 			n = d.Members
-			visited, at = append(visited, n), append(at, now)
+			groupSizes, at = append(groupSizes, n), append(at, now)
 		}
 	}
-	return visited, at
+	return groupSizes, at
 }
 
 func awsDefaults() map[string]float64 {
 	return map[string]float64{"scale_out_cooldown": 300, "scale_in_cooldown": 300, "high_points": 3, "low_points": 15, "low_at": 0.9}
 }
 
-// Members that have all they can do never show how much more there is (O17). During a cool-down
-// comes what a larger step asks beyond the last: 13 times 1.19 is 3 more, of which 2 are there.
-func TestTargetTrackingGrowsByWhatAMemberCanShow(t *testing.T) {
+// The throughput of saturated members does not reveal how much more load there is. During a
+// cooldown, only the part of a step that exceeds the previous step is applied: 13 times 1.19 calls
+// for 3 more members, of which 2 were already added.
+func TestTargetTrackingScaleOutIsLimitedBySaturatedMetric(t *testing.T) {
 	t.Parallel()
-	got, at := loads(following("target_tracking", awsDefaults()), 10, 20*time.Minute, func(time.Duration) float64 { return 49_800 })
+	got, at := simulateLoad(newThroughputScaler("target_tracking", awsDefaults()), 10, 20*time.Minute, func(time.Duration) float64 { return 49_800 })
 	if want := []int{12, 13, 16, 17, 21, 25}; !slices.Equal(got, want) {
 		t.Fatalf("%v at %v, want %v", got, at, want)
 	}
@@ -53,13 +55,13 @@ func TestTargetTrackingGrowsByWhatAMemberCanShow(t *testing.T) {
 	}
 }
 
-// An alarm acts once for each point of a minute, however often it is looked at and however short
-// the cool-down is.
+// An alarm acts once per one-minute data point, regardless of the evaluation interval and the
+// cooldown.
 func TestTargetTrackingCountsEachPointOnce(t *testing.T) {
 	t.Parallel()
 	p := awsDefaults()
 	p["scale_out_cooldown"] = 0
-	got, at := loads(following("target_tracking", p), 10, 5*time.Minute, func(time.Duration) float64 { return 49_800 })
+	got, at := simulateLoad(newThroughputScaler("target_tracking", p), 10, 5*time.Minute, func(time.Duration) float64 { return 49_800 })
 	if want := []int{12, 15, 18}; !slices.Equal(got, want) {
 		t.Fatalf("%v at %v, want %v", got, at, want)
 	}
@@ -70,53 +72,53 @@ func TestTargetTrackingCountsEachPointOnce(t *testing.T) {
 	}
 }
 
-func TestTargetTrackingGoesDownSlowlyAndRoundsUp(t *testing.T) {
+func TestTargetTrackingScalesInSlowlyAndRoundsUp(t *testing.T) {
 	t.Parallel()
-	// 8,500/s are 8.5 members of 1000/s each: 1.5 fewer than 10 are 1 fewer. The first point is
-	// at 0, so that the 15th is after 14 minutes.
-	got, at := loads(following("target_tracking", awsDefaults()), 10, time.Hour, func(time.Duration) float64 { return 8500 })
+	// 8,500 records/s need 8.5 members at 1000 records/s each, which rounds up to 9. The first data
+	// point is at time 0, so the 15th is at 14 minutes.
+	got, at := simulateLoad(newThroughputScaler("target_tracking", awsDefaults()), 10, time.Hour, func(time.Duration) float64 { return 8500 })
 	if !slices.Equal(got, []int{9}) || at[0] != 14*time.Minute {
 		t.Errorf("%v at %v, want 9 at 14 min", got, at)
 	}
 }
 
-func TestTargetTrackingWaitsForMembersThatStart(t *testing.T) {
+func TestTargetTrackingWaitsForStartingMembers(t *testing.T) {
 	t.Parallel()
-	s := following("target_tracking", awsDefaults())
+	s := newThroughputScaler("target_tracking", awsDefaults())
 	for range 13 {
-		s.Look(&View{Members: 12, Ready: 10, Processed: 11_500})
+		s.Evaluate(&GroupState{Members: 12, ReadyMembers: 10, ProcessedPerSecond: 11_500})
 	}
-	if d := s.Look(&View{Members: 12, Ready: 10, Processed: 11_500}); d.Members != 12 || d.Held != Waiting {
+	if d := s.Evaluate(&GroupState{Members: 12, ReadyMembers: 10, ProcessedPerSecond: 11_500}); d.Members != 12 || d.LimitedBy != Waiting {
 		t.Errorf("%+v, want to wait for the two that have been asked for", d)
 	}
 }
 
-// The lag of the whole group is above its target however many members there are, and all of them are
-// multiplied again.
-func TestTargetTrackingOfATotalCannotSettle(t *testing.T) {
+// The total lag stays above its target at any group size, so the autoscaler keeps multiplying the
+// number of members.
+func TestTargetTrackingOnTotalLagNeverConverges(t *testing.T) {
 	t.Parallel()
 	s, n := New(&Config{Kind: "target_tracking", Min: 2, Max: 100, Interval: time.Minute, Metric: "total_lag", Target: 100_000, Parameters: awsDefaults()}, 0), 4
-	var visited []int
+	var groupSizes []int
 	for s.Next() < 20*time.Minute {
-		if d := s.Look(&View{Members: n, Ready: n, Partitions: spread(48, 150_000)}); d.Members != n {
+		if d := s.Evaluate(&GroupState{Members: n, ReadyMembers: n, Partitions: partitionsWithLag(48, 150_000)}); d.Members != n {
 			n = d.Members
-			visited = append(visited, n)
+			groupSizes = append(groupSizes, n)
 		}
 	}
-	if want := []int{6, 7, 8, 12, 14, 15, 16, 24, 28, 30}; !slices.Equal(visited, want) {
-		t.Errorf("%v, want %v", visited, want)
+	if want := []int{6, 7, 8, 12, 14, 15, 16, 24, 28, 30}; !slices.Equal(groupSizes, want) {
+		t.Errorf("%v, want %v", groupSizes, want)
 	}
 }
 
-func TestThresholdsHaveStepsAndCooldownsOfTheirOwn(t *testing.T) {
+func TestThresholdUsesSeparateStepsAndCooldownsPerDirection(t *testing.T) {
 	t.Parallel()
 	p := map[string]float64{
 		"scale_up_above": 1000, "scale_down_below": 500, "increment": 5, "decrement": 1, "points": 2, "of_points": 3,
 		"cooldown": 300, "cooldown_up": 60,
 	}
-	// Up when two looks agree, and then once a minute, until the backlog is gone; after an hour
-	// down, once in five minutes.
-	got, at := loads(following("threshold", p), 10, 70*time.Minute, func(now time.Duration) float64 {
+	// The group scales up when two samples agree, and then once a minute until the backlog is gone.
+	// After an hour it scales down, once every five minutes.
+	got, at := simulateLoad(newThroughputScaler("threshold", p), 10, 70*time.Minute, func(now time.Duration) float64 {
 		if now < time.Hour {
 			return 19_800
 		}
@@ -125,159 +127,160 @@ func TestThresholdsHaveStepsAndCooldownsOfTheirOwn(t *testing.T) {
 	if want := []int{15, 20, 25, 24, 23}; !slices.Equal(got, want) {
 		t.Fatalf("%v, want %v", got, want)
 	}
-	const look = 15 * time.Second
-	if want := []time.Duration{2 * look, 6 * look, 10 * look, time.Hour + look, time.Hour + look + 5*time.Minute}; !slices.Equal(at, want) {
+	const interval = 15 * time.Second
+	if want := []time.Duration{2 * interval, 6 * interval, 10 * interval, time.Hour + interval, time.Hour + interval + 5*time.Minute}; !slices.Equal(at, want) {
 		t.Errorf("at %v, want %v", at, want)
 	}
 }
 
-func TestASchedulesDay(t *testing.T) {
+func TestScheduleRepeatsDaily(t *testing.T) {
 	t.Parallel()
-	s := New(&Config{Kind: "schedule", Steps: []MembersAt{{At: 6 * time.Hour, Members: 200}, {At: 22 * time.Hour, Members: 50}}}, -10*time.Second)
+	s := New(&Config{Kind: "schedule", Steps: []ScheduleStep{{At: 6 * time.Hour, Members: 200}, {At: 22 * time.Hour, Members: 50}}}, -10*time.Second)
 	for _, want := range []struct {
 		at      time.Duration
 		members int
 	}{{-10 * time.Second, 50}, {6 * time.Hour, 200}, {22 * time.Hour, 50}, {30 * time.Hour, 200}} {
-		if at, d := s.Next(), s.Look(&View{}); at != want.at || d.Members != want.members {
+		if at, d := s.Next(), s.Evaluate(&GroupState{}); at != want.at || d.Members != want.members {
 			t.Errorf("%d members at %v, want %d at %v", d.Members, at, want.members, want.at)
 		}
 	}
 }
 
-// What is seen late is what was there then.
-func TestAMetricIsAsOldAsItsDelay(t *testing.T) {
+// A delayed metric reports the value from the time it was sampled.
+func TestMetricDelayYieldsOlderValues(t *testing.T) {
 	t.Parallel()
 	s := New(&Config{
 		Kind: "threshold", Min: 1, Max: 9, Interval: 15 * time.Second, Metric: "cpu", MetricDelay: 40 * time.Second,
 		Parameters: map[string]float64{"scale_up_above": 2, "points": 1, "of_points": 1},
 	}, 0)
-	var saw []float64
+	var observed []float64
 	for i := range 6 {
-		d := s.Look(&View{Members: 1, Ready: 1, Busy: float64(i+1) / 10})
-		if (d.Held == Blind) != (i < 3) {
+		d := s.Evaluate(&GroupState{Members: 1, ReadyMembers: 1, Utilization: float64(i+1) / 10})
+		if (d.LimitedBy == MetricUnavailable) != (i < 3) {
 			t.Errorf("look %d: %+v", i, d)
 		}
-		saw = append(saw, d.Saw)
+		observed = append(observed, d.MetricValue)
 	}
-	if want := []float64{0, 0, 0, 0.1, 0.2, 0.3}; !slices.Equal(saw, want) {
-		t.Errorf("it saw %v, want %v", saw, want)
+	if want := []float64{0, 0, 0, 0.1, 0.2, 0.3}; !slices.Equal(observed, want) {
+		t.Errorf("it saw %v, want %v", observed, want)
 	}
 }
 
-// A day has thousands of looks.
-func TestALookAllocatesNothing(t *testing.T) {
-	v := View{Members: 40, Ready: 40, Partitions: spread(1000, 45_000), Processed: 38_000, Busy: 0.5}
+// A simulated day has thousands of evaluations, so they must not allocate.
+func TestEvaluateDoesNotAllocate(t *testing.T) {
+	v := GroupState{Members: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedPerSecond: 38_000, Utilization: 0.5}
 	for name, s := range map[string]Scaler{
 		"flink":           New(flinkDefaults(), 0),
 		"clutch":          New(&Config{Kind: "clutch", Min: 1, Max: 99, Interval: time.Second}, 0),
 		"clutch_rps":      New(&Config{Kind: "clutch_rps", Min: 1, Max: 99, Interval: time.Second}, 0),
-		"keda":            ordinary(1000),
-		"keda with block": ordinary(1000, anyBlock, flag("exclude_persistent_lag")),
-		"target_tracking": following("target_tracking", awsDefaults()),
-		"threshold":       following("threshold", map[string]float64{"of_points": 5}),
+		"keda":            newTestKeda(1000),
+		"keda with block": newTestKeda(1000, withDefaultBehavior, withFlag("exclude_persistent_lag")),
+		"target_tracking": newThroughputScaler("target_tracking", awsDefaults()),
+		"threshold":       newThroughputScaler("threshold", map[string]float64{"of_points": 5}),
 	} {
 		for range 1000 {
-			s.Look(&v)
+			s.Evaluate(&v)
 		}
-		if n := testing.AllocsPerRun(1000, func() { s.Look(&v) }); n != 0 {
+		if n := testing.AllocsPerRun(1000, func() { s.Evaluate(&v) }); n != 0 {
 			t.Errorf("%s: %v allocations a look", name, n)
 		}
 	}
 }
 
-func BenchmarkLook(b *testing.B) {
-	v := View{Members: 40, Ready: 40, Partitions: spread(1000, 45_000), Processed: 38_000}
-	s := ordinary(1000)
+func BenchmarkEvaluate(b *testing.B) {
+	v := GroupState{Members: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedPerSecond: 38_000}
+	s := newTestKeda(1000)
 	for b.Loop() {
-		s.Look(&v)
+		s.Evaluate(&v)
 	}
 }
 
-func TestAnHPAOnItsPods(t *testing.T) {
+func TestHPAScalesOnEachMetric(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		metric string
-		target float64
-		view   View
-		want   int
-		held   Brake
+		metric    string
+		target    float64
+		state     GroupState
+		want      int
+		limitedBy LimitReason
 	}{
-		"cpu within the tolerance: 71 % of 65 % (O7)": {"cpu", 0.65, View{Members: 10, Ready: 10, Busy: 0.71}, 10, Within},
-		"cpu above it (O7)":                           {"cpu", 0.65, View{Members: 10, Ready: 10, Busy: 0.72}, 12, Free},
-		"pods that start are taken to be idle":        {"cpu", 0.5, View{Members: 20, Ready: 10, Busy: 0.99}, 20, Within},
-		"a lag divided among them":                    {"lag", 1000, View{Members: 4, Ready: 4, Partitions: spread(3, 6000)}, 6, Free},
-		"the age of a lag against its target":         {"lag_time", 60, View{Members: 4, Ready: 4, LagTime: 90 * time.Second}, 6, Free},
-		"records a second, beyond the limit":          {"records_per_second", 100, View{Members: 5, Ready: 5, Processed: 2000}, 10, Limited},
-		"the worst partition against its target":      {"max_lag", 1000, View{Members: 4, Ready: 4, Partitions: []Offsets{{End: 1500}, {End: 100}}}, 6, Free},
-		"a partition on average":                      {"average_lag", 1000, View{Members: 4, Ready: 4, Partitions: []Offsets{{End: 1500, Others: 1}, {End: 4500, Others: 1}}}, 6, Free},
-		"nobody to ask":                               {"cpu", 0.65, View{Members: 3}, 3, Blind},
+		"cpu within the tolerance: 71 % of 65 % (O7)": {"cpu", 0.65, GroupState{Members: 10, ReadyMembers: 10, Utilization: 0.71}, 10, WithinTolerance},
+		"cpu above it (O7)":                           {"cpu", 0.65, GroupState{Members: 10, ReadyMembers: 10, Utilization: 0.72}, 12, NotLimited},
+		"pods that start are taken to be idle":        {"cpu", 0.5, GroupState{Members: 20, ReadyMembers: 10, Utilization: 0.99}, 20, WithinTolerance},
+		"a lag divided among them":                    {"lag", 1000, GroupState{Members: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000)}, 6, NotLimited},
+		"the age of a lag against its target":         {"lag_time", 60, GroupState{Members: 4, ReadyMembers: 4, LagTime: 90 * time.Second}, 6, NotLimited},
+		"records a second, beyond the limit":          {"records_per_second", 100, GroupState{Members: 5, ReadyMembers: 5, ProcessedPerSecond: 2000}, 10, LimitedByPolicy},
+		"the worst partition against its target":      {"max_lag", 1000, GroupState{Members: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{End: 1500}, {End: 100}}}, 6, NotLimited},
+		"a partition on average":                      {"average_lag", 1000, GroupState{Members: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{End: 1500, MergedPartitions: 1}, {End: 4500, MergedPartitions: 1}}}, 6, NotLimited},
+		"nobody to ask":                               {"cpu", 0.65, GroupState{Members: 3}, 3, MetricUnavailable},
 	} {
 		s := New(&Config{
 			Kind: "hpa", Min: 1, Max: 40, Interval: 15 * time.Second, Metric: c.metric, Target: c.target,
 			Parameters: map[string]float64{"tolerance": 0.1},
 		}, 0)
-		if d := s.Look(&c.view); d.Members != c.want || d.Held != c.held {
-			t.Errorf("%s: %+v, want %d members, held by %d", name, d, c.want, c.held)
+		if d := s.Evaluate(&c.state); d.Members != c.want || d.LimitedBy != c.limitedBy {
+			t.Errorf("%s: %+v, want %d members, held by %d", name, d, c.want, c.limitedBy)
 		}
 	}
 }
 
-// A value from outside is divided among the members or held against its target as it is, and of
-// several metrics the one counts that asks for most. While one cannot be seen no member goes.
-func TestAnHPATakesItsMetricsAsTheirTypesSay(t *testing.T) {
+// An external metric is either divided among the members or compared directly with its target. Of
+// several metrics, the one that calls for the most members wins. The HPA does not scale down while
+// a metric is unavailable.
+func TestHPAHonorsMetricTypesAndUsesLargestProposal(t *testing.T) {
 	t.Parallel()
-	v := View{Members: 4, Ready: 4, Partitions: spread(3, 6000), LagTime: 90 * time.Second, Processed: 4000, Busy: 0.9}
-	idle := View{Members: 4, Ready: 4, Partitions: spread(3, 600)}
+	v := GroupState{Members: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000), LagTime: 90 * time.Second, ProcessedPerSecond: 4000, Utilization: 0.9}
+	idle := GroupState{Members: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 600)}
 	for name, c := range map[string]struct {
-		metrics []Followed
-		view    View
-		want    int
-		of      int
+		metrics     []MetricTarget
+		state       GroupState
+		want        int
+		metricIndex int
 	}{
-		"a lag divided among them":          {[]Followed{{Metric: "lag", Target: 1000}}, v, 6, 0},
-		"a lag against its target":          {[]Followed{{Metric: "lag", Target: 4000, Type: "value"}}, v, 6, 0},
-		"a time against its target":         {[]Followed{{Metric: "lag_time", Target: 60}}, v, 6, 0},
-		"a time divided among them":         {[]Followed{{Metric: "lag_time", Target: 15, Type: "average_value"}}, v, 6, 0},
-		"what all process against a target": {[]Followed{{Metric: "records_per_second", Target: 3000, Type: "value"}}, v, 6, 0},
-		"cpu asks for more than the lag":    {[]Followed{{Metric: "lag", Target: 2000}, {Metric: "cpu", Target: 0.6}}, v, 6, 1},
-		"the lag asks for more than cpu":    {[]Followed{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, v, 6, 0},
-		"both for fewer":                    {[]Followed{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, idle, 1, 0},
-		"cpu cannot be seen":                {[]Followed{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, View{Members: 4, Partitions: spread(3, 600)}, 4, 0},
+		"a lag divided among them":          {[]MetricTarget{{Metric: "lag", Target: 1000}}, v, 6, 0},
+		"a lag against its target":          {[]MetricTarget{{Metric: "lag", Target: 4000, Type: "value"}}, v, 6, 0},
+		"a time against its target":         {[]MetricTarget{{Metric: "lag_time", Target: 60}}, v, 6, 0},
+		"a time divided among them":         {[]MetricTarget{{Metric: "lag_time", Target: 15, Type: "average_value"}}, v, 6, 0},
+		"what all process against a target": {[]MetricTarget{{Metric: "records_per_second", Target: 3000, Type: "value"}}, v, 6, 0},
+		"cpu asks for more than the lag":    {[]MetricTarget{{Metric: "lag", Target: 2000}, {Metric: "cpu", Target: 0.6}}, v, 6, 1},
+		"the lag asks for more than cpu":    {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, v, 6, 0},
+		"both for fewer":                    {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, idle, 1, 0},
+		"cpu cannot be seen":                {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, GroupState{Members: 4, Partitions: partitionsWithLag(3, 600)}, 4, 0},
 	} {
 		config := &Config{
 			Kind: "hpa", Min: 1, Max: 40, Interval: 15 * time.Second, Metric: c.metrics[0].Metric, Target: c.metrics[0].Target, Also: c.metrics[1:],
 			Words: map[string]string{"metric_type": c.metrics[0].Type}, Parameters: map[string]float64{"tolerance": 0.1}, Behavior: &Behavior{},
 		}
-		anyBlock(config)
+		withDefaultBehavior(config)
 		config.Behavior.Down.Window = 0
-		if d := New(config, 0).Look(&c.view); d.Members != c.want || d.Of != c.of {
-			t.Errorf("%s: %+v, want %d members for metric %d", name, d, c.want, c.of)
+		if d := New(config, 0).Evaluate(&c.state); d.Members != c.want || d.MetricIndex != c.metricIndex {
+			t.Errorf("%s: %+v, want %d members for metric %d", name, d, c.want, c.metricIndex)
 		}
 	}
 }
 
-// Much work doubles the members in the minute after a quarter of an hour, and hardly any halves them after six hours, but never
-// below the fewest.
+// High CPU usage doubles the group size after 15 minutes, and very low usage halves it after six
+// hours, but never below the minimum.
 func TestManagedFlinkDoublesAndHalves(t *testing.T) {
 	t.Parallel()
 	s, n := New(&Config{Kind: "managed_flink", Min: 3, Max: 10, Interval: 15 * time.Second, Metric: "cpu"}, 0), 4
-	visited := map[time.Duration]int{}
+	groupSizes := map[time.Duration]int{}
 	for s.Next() < 20*time.Hour {
 		now, busy := s.Next(), 0.8
 		if now >= time.Hour {
 			busy = 0.05
 		}
-		if d := s.Look(&View{Members: n, Ready: n, Busy: busy}); d.Members != n {
-			n, visited[now] = d.Members, d.Members
+		if d := s.Evaluate(&GroupState{Members: n, ReadyMembers: n, Utilization: busy}); d.Members != n {
+			n, groupSizes[now] = d.Members, d.Members
 		}
 	}
-	if want := map[time.Duration]int{14 * time.Minute: 8, 29 * time.Minute: 10, 6*time.Hour + 59*time.Minute: 5, 12*time.Hour + 59*time.Minute: 3}; !maps.Equal(visited, want) {
-		t.Errorf("%v, want %v", visited, want)
+	if want := map[time.Duration]int{14 * time.Minute: 8, 29 * time.Minute: 10, 6*time.Hour + 59*time.Minute: 5, 12*time.Hour + 59*time.Minute: 3}; !maps.Equal(groupSizes, want) {
+		t.Errorf("%v, want %v", groupSizes, want)
 	}
 }
 
-// An autoscaler that nobody knows must not run as one that changes nothing.
-func TestAnUnknownKindDoesNotRun(t *testing.T) {
+// An unknown or unimplemented kind must not silently run as an autoscaler that never scales.
+func TestUnknownKindPanics(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"", "vpa", "pid"} {
 		func() {

@@ -2,61 +2,62 @@ package autoscale
 
 import "time"
 
-// managedFlinkKind is the autoscaler of Amazon Managed Service for Apache Flink, which has no settings
-// (docs.aws.amazon.com, managed-flink, how-scaling-auto).
+// managedFlinkKind describes the autoscaler of Amazon Managed Service for Apache Flink, which has
+// no settings (docs.aws.amazon.com, managed-flink, how-scaling-auto).
 func managedFlinkKind() Kind {
-	return Kind{Name: "managed_flink", Metrics: []string{"cpu"}, Usual: "cpu", begin: newManagedFlink}
+	return Kind{Name: "managed_flink", Metrics: []string{"cpu"}, DefaultMetric: "cpu", newScaler: newManagedFlink}
 }
 
-// managedFlink doubles the members after a quarter of an hour of much work, and halves them after six hours of hardly any.
+// managedFlink doubles the group size after 15 minutes of high CPU usage, and halves it after six
+// hours of very low usage.
 type managedFlink struct {
-	clock     // a point is a minute
-	metric    gauge
-	min, max  int
-	high, low int // points in a row
+	ticker                // one data point per minute
+	metric                gauge
+	min, max              int
+	highStreak, lowStreak int // consecutive data points with high and with low CPU usage
 }
 
-func newManagedFlink(config *Config, c clock) Scaler {
-	c.every = max(c.every, time.Minute)
-	return &managedFlink{clock: c, metric: newGauge(config), min: config.Min, max: config.Max}
+func newManagedFlink(config *Config, c ticker) Scaler {
+	c.interval = max(c.interval, time.Minute)
+	return &managedFlink{ticker: c, metric: newGauge(config), min: config.Min, max: config.Max}
 }
 
 func (m *managedFlink) Next() time.Duration { return m.next }
 
-func (m *managedFlink) Look(v *View) Decision {
+func (m *managedFlink) Evaluate(v *GroupState) Decision {
 	const (
-		much, highPoints  = 0.75, 15
-		hardly, lowPoints = 0.10, 360
+		highCPU, highPoints = 0.75, 15
+		lowCPU, lowPoints   = 0.10, 360
 	)
 	now, n := m.next, v.Members
-	m.next += m.every
-	is, good := m.metric.read(now, v)
-	if !good {
-		return Decision{Members: n, Wanted: n, Held: Blind}
+	m.next += m.interval
+	cpu, ok := m.metric.read(now, v)
+	if !ok {
+		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	m.high, m.low = m.high+1, m.low+1
-	if is < much {
-		m.high = 0
+	m.highStreak, m.lowStreak = m.highStreak+1, m.lowStreak+1
+	if cpu < highCPU {
+		m.highStreak = 0
 	}
-	if is >= hardly {
-		m.low = 0
+	if cpu >= lowCPU {
+		m.lowStreak = 0
 	}
-	d := Decision{Members: n, Saw: is, Wanted: n, Held: Within}
+	d := Decision{Members: n, MetricValue: cpu, DesiredMembers: n, LimitedBy: WithinTolerance}
 	switch {
-	case m.high > 0:
-		d.Wanted = 2 * n
-	case m.low > 0:
-		d.Wanted = (n + 1) / 2
+	case m.highStreak > 0:
+		d.DesiredMembers = 2 * n
+	case m.lowStreak > 0:
+		d.DesiredMembers = (n + 1) / 2
 	}
-	allowed := min(max(d.Wanted, m.min), m.max)
+	allowed := min(max(d.DesiredMembers, m.min), m.max)
 	switch {
-	case d.Wanted == n:
+	case d.DesiredMembers == n:
 	case allowed == n:
-		d.Held = limit(d.Wanted, allowed)
-	case m.high < highPoints && m.low < lowPoints:
-		d.Held = Waiting
+		d.LimitedBy = clampReason(d.DesiredMembers, allowed)
+	case m.highStreak < highPoints && m.lowStreak < lowPoints:
+		d.LimitedBy = Waiting
 	default:
-		d.Members, d.Held, m.high, m.low = allowed, limit(d.Wanted, allowed), 0, 0
+		d.Members, d.LimitedBy, m.highStreak, m.lowStreak = allowed, clampReason(d.DesiredMembers, allowed), 0, 0
 	}
 	return d
 }

@@ -6,40 +6,41 @@ import (
 
 const day = 24 * time.Hour
 
-// scheduleKind is a number of members for each time of the day: Steps.
+// scheduleKind describes an autoscaler that sets the group size by time of day, according to
+// Config.Steps.
 func scheduleKind() Kind {
 	return Kind{
-		Name:  "schedule",
-		begin: func(config *Config, c clock) Scaler { return &schedule{next: c.next, steps: config.Steps} },
+		Name:      "schedule",
+		newScaler: func(config *Config, c ticker) Scaler { return &scheduleScaler{next: c.next, steps: config.Steps} },
 	}
 }
 
-// schedule has as many members as the time of the day says.
-type schedule struct {
+// scheduleScaler sets the group size according to the time of day.
+type scheduleScaler struct {
 	next  time.Duration
-	steps []MembersAt // in order
+	steps []ScheduleStep // sorted by time of day
 }
 
-func (s *schedule) Next() time.Duration { return s.next }
+func (s *scheduleScaler) Next() time.Duration { return s.next }
 
-func (s *schedule) Look(*View) Decision {
-	time := (s.next%day + day) % day
-	later := 0 // the first step that is still to come today
-	for later < len(s.steps) && s.steps[later].At <= time {
-		later++
+func (s *scheduleScaler) Evaluate(*GroupState) Decision {
+	timeOfDay := (s.next%day + day) % day
+	nextStep := 0 // index of the first step still to come today
+	for nextStep < len(s.steps) && s.steps[nextStep].At <= timeOfDay {
+		nextStep++
 	}
-	now := s.steps[(later+len(s.steps)-1)%len(s.steps)] // of the evening before, early in the day
-	if later < len(s.steps) {
-		s.next += s.steps[later].At - time
+	current := s.steps[(nextStep+len(s.steps)-1)%len(s.steps)] // before today's first step, yesterday's last one applies
+	if nextStep < len(s.steps) {
+		s.next += s.steps[nextStep].At - timeOfDay
 	} else {
-		s.next += day + s.steps[0].At - time
+		s.next += day + s.steps[0].At - timeOfDay
 	}
-	return Decision{Members: now.Members, Wanted: now.Members}
+	return Decision{Members: current.Members, DesiredMembers: current.Members}
 }
 
-// AtStart is how many members a group begins with that does not say it: the fewest, or what
-// the schedule has at midnight.
-func (c *Config) AtStart() int {
+// InitialMembers returns the initial size of a group that does not specify one: the scheduled size
+// at midnight if there is a schedule, and the minimum otherwise.
+func (c *Config) InitialMembers() int {
 	if n := len(c.Steps); n > 0 && c.Steps[0].At > 0 {
 		return c.Steps[n-1].Members
 	} else if n > 0 {

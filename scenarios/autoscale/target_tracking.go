@@ -5,137 +5,138 @@ import (
 	"time"
 )
 
-// targetTrackingKind is Application Auto Scaling of AWS.
+// targetTrackingKind describes target tracking in AWS Application Auto Scaling.
 func targetTrackingKind() Kind {
 	return Kind{
-		Name: "target_tracking", Metrics: SignalNames(), Target: "target",
+		Name: "target_tracking", Metrics: SupportedMetricNames(), TargetKey: "target",
 		Keys: []Key{
-			key("target", InMetric, "for one member, with the metric's unit", ""),
-			key("scale_out_cooldown", Time, "300 s", "300 s"),
-			key("scale_in_cooldown", Time, "300 s", "300 s"),
-			key("high_points", Positive, "points above the target before members are added; 3", "3"),
-			key("low_points", Positive, "points below low_at before members are removed; 15", "15"),
-			key("low_at", Share, "share of the target below which a point is low; 0.9", "0.9"),
-			later(key("point", Span, "how long the metric is averaged for a point; 1 min", "1 min")),
+			newKey("target", MetricValue, "for one member, with the metric's unit", ""),
+			newKey("scale_out_cooldown", DurationValue, "300 s", "300 s"),
+			newKey("scale_in_cooldown", DurationValue, "300 s", "300 s"),
+			newKey("high_points", PositiveIntValue, "points above the target before members are added; 3", "3"),
+			newKey("low_points", PositiveIntValue, "points below low_at before members are removed; 15", "15"),
+			newKey("low_at", FractionValue, "share of the target below which a point is low; 0.9", "0.9"),
+			omitDefault(newKey("point", IntervalValue, "how long the metric is averaged for a point; 1 min", "1 min")),
 		},
-		begin: newTargetTracking,
+		newScaler: newTargetTracking,
 	}
 }
 
-// targetTracking keeps the metric of a member at a target, as Application Auto Scaling of AWS
-// does: by an alarm that is high above the target and one that is low some way below it. Each
-// looks at points, the averages of a minute, and wants some of them in a row.
+// targetTracking keeps a per-member metric at a target, as AWS Application Auto Scaling does. A
+// high alarm fires above the target and a low alarm some way below it. Each alarm requires several
+// consecutive data points, which are one-minute averages.
 type targetTracking struct {
-	clock
+	ticker
 	metric                gauge
 	min, max              int
-	target, lowAt         float64 // lowAt is a share of the target
+	target, lowThreshold  float64 // lowThreshold is a fraction of the target
 	highPoints, lowPoints int
-	outCooldown           time.Duration
-	inCooldown            time.Duration
+	scaleOutCooldown      time.Duration
+	scaleInCooldown       time.Duration
 
-	point      clock         // when the present one ends
-	sum, looks float64       // in it
-	last       float64       // the one before
-	high, low  int           // points in a row until now
-	held       Brake         // since the last one
-	out, in    time.Duration // until when nothing is added, and nothing removed
-	added      int           // members for which the present cool-down began
+	pointTicker                   ticker        // fires when the current data point is complete
+	sampleSum, sampleCount        float64       // samples in the current data point
+	lastPoint                     float64       // value of the last complete data point
+	highStreak, lowStreak         int           // consecutive high and low data points so far
+	lastLimit                     LimitReason   // limit reason at the last complete data point
+	nextScaleOutAt, nextScaleInAt time.Duration // when the scale-out and scale-in cooldowns end
+	lastScaleOutStep              int           // size of the scale-out that began the current cooldown
 }
 
-func newTargetTracking(config *Config, c clock) Scaler {
+func newTargetTracking(config *Config, c ticker) Scaler {
 	p := config.Parameters
 	return &targetTracking{
-		clock: c, metric: newGauge(config), min: config.Min, max: config.Max,
-		target: config.Target, lowAt: p["low_at"], highPoints: int(p["high_points"]), lowPoints: int(p["low_points"]),
-		outCooldown: length(p["scale_out_cooldown"]), inCooldown: length(p["scale_in_cooldown"]),
-		point: clock{c.next, max(config.Interval, length(or(p, "point", 60)))},
+		ticker: c, metric: newGauge(config), min: config.Min, max: config.Max,
+		target: config.Target, lowThreshold: p["low_at"], highPoints: int(p["high_points"]), lowPoints: int(p["low_points"]),
+		scaleOutCooldown: secondsToDuration(p["scale_out_cooldown"]), scaleInCooldown: secondsToDuration(p["scale_in_cooldown"]),
+		pointTicker: ticker{c.next, max(config.Interval, secondsToDuration(paramOrDefault(p, "point", 60)))},
 	}
 }
 
 func (t *targetTracking) Next() time.Duration { return t.next }
 
-func (t *targetTracking) Look(v *View) Decision {
+func (t *targetTracking) Evaluate(v *GroupState) Decision {
 	now, n := t.next, v.Members
-	t.next += t.every
-	is, good := t.metric.read(now, v)
-	if good {
-		t.sum, t.looks = t.sum+is, t.looks+1
+	t.next += t.interval
+	value, ok := t.metric.read(now, v)
+	if ok {
+		t.sampleSum, t.sampleCount = t.sampleSum+value, t.sampleCount+1
 	}
-	over := t.point.strikes(now)
-	if !good || over && t.looks == 0 {
-		return Decision{Members: n, Wanted: n, Held: Blind}
+	isPointComplete := t.pointTicker.tick(now)
+	if !ok || isPointComplete && t.sampleCount == 0 {
+		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	// Members that start count as what has been asked for already, and not in the metric.
-	ready := min(v.Ready, n)
-	if !over { // an alarm acts once for each point
-		return Decision{Members: n, Saw: t.last, Wanted: t.wants(ready), Held: t.held}
+	// Starting members count toward the requested capacity, but not toward the metric.
+	ready := min(v.ReadyMembers, n)
+	if !isPointComplete { // alarms are evaluated once per data point
+		return Decision{Members: n, MetricValue: t.lastPoint, DesiredMembers: t.desiredMembers(ready), LimitedBy: t.lastLimit}
 	}
-	t.note()
-	d := t.judge(now, n, ready)
-	t.held = d.Held
+	t.finishDataPoint()
+	d := t.evaluateAlarms(now, n, ready)
+	t.lastLimit = d.LimitedBy
 	return d
 }
 
-// wants is how many members the last point asks for.
-func (t *targetTracking) wants(ready int) int {
-	return int(math.Ceil(float64(ready) * t.last / t.target))
+// desiredMembers returns the group size that the last data point calls for.
+func (t *targetTracking) desiredMembers(ready int) int {
+	return int(math.Ceil(float64(ready) * t.lastPoint / t.target))
 }
 
-// judge is what the alarms make of a point.
-func (t *targetTracking) judge(now time.Duration, n, ready int) Decision {
-	d := Decision{Members: n, Saw: t.last, Wanted: t.wants(ready), Held: Within}
-	allowed := min(max(d.Wanted, t.min), t.max)
+// evaluateAlarms returns the decision that the high and low alarms make for the last data point.
+func (t *targetTracking) evaluateAlarms(now time.Duration, n, ready int) Decision {
+	d := Decision{Members: n, MetricValue: t.lastPoint, DesiredMembers: t.desiredMembers(ready), LimitedBy: WithinTolerance}
+	allowed := min(max(d.DesiredMembers, t.min), t.max)
 	switch {
-	case t.last > t.target:
-		// "won't increase the desired capacity again unless either a larger scale out is triggered
-		// or the cooldown period ends", and what the first one added is part of the second
+	case t.lastPoint > t.target:
+		// AWS "won't increase the desired capacity again unless either a larger scale out is
+		// triggered or the cooldown period ends", and the first scale-out counts toward the second
 		// (application-auto-scaling-target-tracking, Cooldown period).
-		step := d.Wanted - ready
-		if now < t.out {
-			allowed = min(n+step-t.added, t.max)
+		step := d.DesiredMembers - ready
+		if now < t.nextScaleOutAt {
+			allowed = min(n+step-t.lastScaleOutStep, t.max)
 		}
 		switch {
-		case t.high < t.highPoints || d.Wanted <= n:
-			d.Held = Waiting
+		case t.highStreak < t.highPoints || d.DesiredMembers <= n:
+			d.LimitedBy = Waiting
 		case n >= t.max:
-			d.Held = AtMaximum
+			d.LimitedBy = AtMaximum
 		case allowed <= n:
-			d.Held = CoolingDown
+			d.LimitedBy = CoolingDown
 		default:
-			d.Members, d.Held = allowed, limit(d.Wanted, allowed)
-			if now < t.out && allowed < t.max {
-				d.Held = CoolingDown
+			d.Members, d.LimitedBy = allowed, clampReason(d.DesiredMembers, allowed)
+			if now < t.nextScaleOutAt && allowed < t.max {
+				d.LimitedBy = CoolingDown
 			}
-			t.added = step
-			t.out, t.in = now+t.outCooldown, now+t.outCooldown // which ends that of a removal
+			t.lastScaleOutStep = step
+			t.nextScaleOutAt, t.nextScaleInAt = now+t.scaleOutCooldown, now+t.scaleOutCooldown // a scale-out replaces any scale-in cooldown
 		}
-	case t.last < t.lowAt*t.target:
+	case t.lastPoint < t.lowThreshold*t.target:
 		switch {
-		case d.Wanted >= n && ready == n: // a part of a member more than there would be
-		case t.low < t.lowPoints || ready < n:
-			d.Held = Waiting
+		case d.DesiredMembers >= n && ready == n: // the excess capacity is less than one member
+		case t.lowStreak < t.lowPoints || ready < n:
+			d.LimitedBy = Waiting
 		case allowed >= n:
-			d.Held = AtMinimum
-		case now < t.in:
-			d.Held = CoolingDown
+			d.LimitedBy = AtMinimum
+		case now < t.nextScaleInAt:
+			d.LimitedBy = CoolingDown
 		default:
-			d.Members, d.Held = allowed, limit(d.Wanted, allowed)
-			t.in = now + t.inCooldown
+			d.Members, d.LimitedBy = allowed, clampReason(d.DesiredMembers, allowed)
+			t.nextScaleInAt = now + t.scaleInCooldown
 		}
 	}
 	return d
 }
 
-// note counts the point that is over.
-func (t *targetTracking) note() {
-	t.last = t.sum / t.looks
-	t.sum, t.looks = 0, 0
-	t.high, t.low = t.high+1, t.low+1
-	if t.last <= t.target {
-		t.high = 0
+// finishDataPoint averages the samples of the current data point and updates the high and low
+// streaks.
+func (t *targetTracking) finishDataPoint() {
+	t.lastPoint = t.sampleSum / t.sampleCount
+	t.sampleSum, t.sampleCount = 0, 0
+	t.highStreak, t.lowStreak = t.highStreak+1, t.lowStreak+1
+	if t.lastPoint <= t.target {
+		t.highStreak = 0
 	}
-	if t.last >= t.lowAt*t.target {
-		t.low = 0
+	if t.lastPoint >= t.lowThreshold*t.target {
+		t.lowStreak = 0
 	}
 }

@@ -2,115 +2,117 @@ package autoscale
 
 import "time"
 
-// thresholdKind is Mantis' rule based scaling (docs/operate/autoscalingstrategies.md).
+// thresholdKind describes the rule-based scaling of Mantis (docs/operate/autoscalingstrategies.md).
 func thresholdKind() Kind {
 	return Kind{
-		Name: "threshold", Metrics: SignalNames(), Target: "scale_up_above",
+		Name: "threshold", Metrics: SupportedMetricNames(), TargetKey: "scale_up_above",
 		Keys: []Key{
-			key("scale_up_above", InMetric, "add members above this, of one member and with the metric's unit", ""),
-			key("scale_down_below", InMetric, "remove members below this, of one member and with the metric's unit", ""),
-			key("increment", Whole, "how many to add; 1", "1"),
-			key("decrement", Whole, "how many to remove; 1", "1"),
-			key("points", Positive, "how many of the last of_points must agree; 1", "1"),
-			key("of_points", Positive, "of how many; 1", "1"),
-			key("cooldown", Time, "after any change; 300 s", "300 s"),
-			later(key("cooldown_up", Time, "from any change until members are added; cooldown", "")),
-			later(key("cooldown_down", Time, "from any change until members are removed; cooldown", "")),
+			newKey("scale_up_above", MetricValue, "add members above this, of one member and with the metric's unit", ""),
+			newKey("scale_down_below", MetricValue, "remove members below this, of one member and with the metric's unit", ""),
+			newKey("increment", IntValue, "how many to add; 1", "1"),
+			newKey("decrement", IntValue, "how many to remove; 1", "1"),
+			newKey("points", PositiveIntValue, "how many of the last of_points must agree; 1", "1"),
+			newKey("of_points", PositiveIntValue, "of how many; 1", "1"),
+			newKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
+			omitDefault(newKey("cooldown_up", DurationValue, "from any change until members are added; cooldown", "")),
+			omitDefault(newKey("cooldown_down", DurationValue, "from any change until members are removed; cooldown", "")),
 		},
-		begin: newThreshold,
+		newScaler: newThresholdScaler,
 	}
 }
 
-// threshold adds members above one value and removes them below another, so many at a time
-// (Mantis' rule based scaling, docs/operate/autoscalingstrategies.md).
-type threshold struct {
-	clock
-	metric                   gauge
-	above, below             float64
-	min, max                 int
-	increment, decrement     int
-	points                   int    // of the last looks that must agree
-	high, low                []bool // of these looks, by turns
-	looks                    int
-	cooldownUp, cooldownDown time.Duration // since the last change of any kind
-	changed                  time.Duration // when that was
+// thresholdScaler adds a fixed number of members when the metric is above one threshold, and
+// removes a fixed number when it is below another (the rule-based scaling of Mantis,
+// docs/operate/autoscalingstrategies.md).
+type thresholdScaler struct {
+	ticker
+	metric                       gauge
+	scaleUpAbove, scaleDownBelow float64
+	min, max                     int
+	increment, decrement         int
+	requiredPoints               int    // how many recent samples must cross a threshold
+	wasAbove, wasBelow           []bool // ring buffers of the recent samples
+	evaluations                  int
+	cooldownUp, cooldownDown     time.Duration // measured from the last scaling action in either direction
+	lastScaledAt                 time.Duration // time of the last scaling action
 }
 
-func newThreshold(config *Config, c clock) Scaler {
+func newThresholdScaler(config *Config, c ticker) Scaler {
 	p := config.Parameters
-	of := max(1, int(p["points"]), int(p["of_points"]))
-	return &threshold{
-		clock: c, metric: newGauge(config), min: config.Min, max: config.Max,
-		above: p["scale_up_above"], below: p["scale_down_below"],
+	windowSize := max(1, int(p["points"]), int(p["of_points"]))
+	return &thresholdScaler{
+		ticker: c, metric: newGauge(config), min: config.Min, max: config.Max,
+		scaleUpAbove: p["scale_up_above"], scaleDownBelow: p["scale_down_below"],
 		increment: int(p["increment"]), decrement: int(p["decrement"]),
-		points: int(p["points"]), high: make([]bool, of), low: make([]bool, of),
-		cooldownUp: length(or(p, "cooldown_up", p["cooldown"])), cooldownDown: length(or(p, "cooldown_down", p["cooldown"])),
-		changed: longAgo,
+		requiredPoints: int(p["points"]), wasAbove: make([]bool, windowSize), wasBelow: make([]bool, windowSize),
+		cooldownUp: secondsToDuration(paramOrDefault(p, "cooldown_up", p["cooldown"])), cooldownDown: secondsToDuration(paramOrDefault(p, "cooldown_down", p["cooldown"])),
+		lastScaledAt: distantPast,
 	}
 }
 
-func (t *threshold) Next() time.Duration { return t.next }
+func (t *thresholdScaler) Next() time.Duration { return t.next }
 
-func (t *threshold) Look(v *View) Decision {
+func (t *thresholdScaler) Evaluate(v *GroupState) Decision {
 	now, n := t.next, v.Members
-	t.next += t.every
-	is, good := t.metric.read(now, v)
-	if !good {
-		return Decision{Members: n, Wanted: n, Held: Blind}
+	t.next += t.interval
+	value, ok := t.metric.read(now, v)
+	if !ok {
+		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	high, low := t.note(is)
-	d := Decision{Members: n, Saw: is, Wanted: n, Held: Within}
-	cooldown, enough := t.cooldownUp, high >= t.points
+	high, low := t.recordSample(value)
+	d := Decision{Members: n, MetricValue: value, DesiredMembers: n, LimitedBy: WithinTolerance}
+	cooldown, hasEnoughPoints := t.cooldownUp, high >= t.requiredPoints
 	switch {
-	case is > t.above:
-		d.Wanted = n + t.increment
-	case is < t.below:
-		d.Wanted = max(0, n-t.decrement)
-		cooldown, enough = t.cooldownDown, low >= t.points
+	case value > t.scaleUpAbove:
+		d.DesiredMembers = n + t.increment
+	case value < t.scaleDownBelow:
+		d.DesiredMembers = max(0, n-t.decrement)
+		cooldown, hasEnoughPoints = t.cooldownDown, low >= t.requiredPoints
 	default:
 		return d
 	}
-	allowed := min(max(d.Wanted, t.min), t.max)
+	allowed := min(max(d.DesiredMembers, t.min), t.max)
 	switch {
-	case !enough:
-		d.Held = Waiting
-	case allowed == n && d.Wanted > n:
-		d.Held = AtMaximum
+	case !hasEnoughPoints:
+		d.LimitedBy = Waiting
+	case allowed == n && d.DesiredMembers > n:
+		d.LimitedBy = AtMaximum
 	case allowed == n:
-		d.Held = AtMinimum
-	case now < t.changed+cooldown:
-		d.Held = CoolingDown
+		d.LimitedBy = AtMinimum
+	case now < t.lastScaledAt+cooldown:
+		d.LimitedBy = CoolingDown
 	default:
-		d.Members, d.Held, t.changed = allowed, limit(d.Wanted, allowed), now
-		clear(t.high) // they were about another number of members
-		clear(t.low)
+		d.Members, d.LimitedBy, t.lastScaledAt = allowed, clampReason(d.DesiredMembers, allowed), now
+		clear(t.wasAbove) // the samples refer to the old group size
+		clear(t.wasBelow)
 	}
 	return d
 }
 
-// note remembers on which side a value is, and counts those of the last looks.
-func (t *threshold) note(is float64) (high, low int) {
-	i := t.looks % len(t.high)
-	t.looks++
-	t.high[i], t.low[i] = is > t.above, is < t.below
-	for i := range t.high {
-		if t.high[i] {
+// recordSample records whether a value crosses a threshold, and returns how many recent samples
+// were above and below the thresholds.
+func (t *thresholdScaler) recordSample(value float64) (high, low int) {
+	i := t.evaluations % len(t.wasAbove)
+	t.evaluations++
+	t.wasAbove[i], t.wasBelow[i] = value > t.scaleUpAbove, value < t.scaleDownBelow
+	for i := range t.wasAbove {
+		if t.wasAbove[i] {
 			high++
 		}
-		if t.low[i] {
+		if t.wasBelow[i] {
 			low++
 		}
 	}
 	return high, low
 }
 
-// limit is what made a number of members out of another.
-func limit(wanted, allowed int) Brake {
+// clampReason returns the bound, if any, that changed the desired size into the allowed size.
+func clampReason(desired, allowed int) LimitReason {
 	switch {
-	case allowed < wanted:
+	case allowed < desired:
 		return AtMaximum
-	case allowed > wanted:
+	case allowed > desired:
 		return AtMinimum
 	}
-	return Free
+	return NotLimited
 }

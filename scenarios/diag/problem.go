@@ -4,17 +4,16 @@ package diag
 
 import "fmt"
 
-// A Problem is one thing wrong with a file.
+// A Problem is an error or a warning about a file, with its position.
 type Problem struct {
 	File         string
-	Line, Column int    // from 1
-	Message      string // what is wrong; what would be right
-	Planes       Plane  // in Spec.Unsupported: those that cannot do it
-	Doubt        bool   // in Spec.Warnings: what was simulated may not be what the files mean, and reports say so first
+	Line, Column int      // position in the file, starting at 1
+	Message      string   // states what is wrong and how to correct it
+	Planes       ModelSet // in Spec.Unsupported, the models that do not support the feature
+	Doubt        bool     // in Spec.Warnings, the input may mean something other than what is simulated; reported first
 }
 
-// Error is the problem in one line: FILE:LINE:COL: what is wrong; what would be
-// right.
+// Error formats the problem as one line: FILE:LINE:COL: MESSAGE.
 func (p Problem) Error() string {
 	switch {
 	case p.Line == 0 && p.File == "":
@@ -26,13 +25,13 @@ func (p Problem) Error() string {
 	}
 }
 
-// A Plane is a model that runs scenarios, or several of them: their sum.
-type Plane uint8
+// A ModelSet is a bit set of the simulation models that can run a scenario.
+type ModelSet uint8
 
-// The planes.
+// Simulation models.
 const (
-	BatchPlane Plane = 1 << iota // every batch and every request is an event
-	FlowPlane                    // a day: rates, backlogs, members
+	BatchModel ModelSet = 1 << iota // simulates every batch and request as an event
+	FlowModel                       // simulates hours or days as rates, backlogs and member counts
 
-	AllPlanes = BatchPlane | FlowPlane
+	AllModels = BatchModel | FlowModel
 )

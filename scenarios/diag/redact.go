@@ -12,32 +12,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// Redacted stands where a password was. What a scenario, its files and its overrides say of
-// passwords changes no answer and reaches no message, page or file.
+// Redacted is the placeholder for a secret. Secrets in a scenario, its imported files or its
+// overrides do not affect the results and never appear in a message, report or output file.
 const Redacted = "********"
 
-// secretWords are in the names of all settings of Kafka's type PASSWORD (ConfigDef), of their
-// equals in librdkafka, and of what serializers take.
-func secretWords() []string {
+// secretKeywords returns substrings that cover the names of all settings of Kafka's type PASSWORD
+// (ConfigDef), their librdkafka equivalents, and the credentials of serializers.
+func secretKeywords() []string {
 	return []string{
 		"passw", "passphrase", "secret", "jaas", "keystore.key", "private.key", "private_key", "key.pem", "credential", "user.info", "api.key", "api_key",
 	}
 }
 
-// IsSecret reports whether a setting of this name is nobody's business, or a text has such a
-// name in it.
+// IsSecret reports whether text is or contains the name of a secret setting, such as a password.
 func IsSecret(text string) bool {
 	lower := strings.ToLower(text)
-	return slices.ContainsFunc(secretWords(), func(word string) bool { return strings.Contains(lower, word) })
+	return slices.ContainsFunc(secretKeywords(), func(word string) bool { return strings.Contains(lower, word) })
 }
 
-// RedactLines hides the rest of each line from the value of its first secret on that is not
-// hidden yet.
+// RedactLines redacts each line from the first secret value that is not yet redacted to the end of
+// the line.
 func RedactLines(text string) string {
 	if !IsSecret(text) {
 		return text
 	}
-	words := strings.ReplaceAll(strings.Join(secretWords(), "|"), ".", `\.`)
+	words := strings.ReplaceAll(strings.Join(secretKeywords(), "|"), ".", `\.`)
 	name := regexp.MustCompile(`(?i)(?:` + words + `)[\w.-]*["']?[ \t]*[:=][ \t]*`)
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
@@ -51,75 +50,75 @@ func RedactLines(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// RedactYAML is the text of a scenario, or of the value of an override, with its secrets
-// hidden, those in comments too. Its lines keep their numbers.
-func RedactYAML(text string) (shown string) {
+// RedactYAML returns the text of a scenario or an override value with its secrets redacted,
+// including those in comments. Line numbers are preserved.
+func RedactYAML(text string) (redacted string) {
 	if !IsSecret(text) {
 		return text
 	}
-	if len(text) > yamltree.MaxSource {
+	if len(text) > yamltree.MaxSourceBytes {
 		return RedactLines(text)
 	}
 	defer func() {
-		if recover() != nil { // the YAML library's bugs show in broken files
-			shown = RedactLines(text)
+		if recover() != nil { // the YAML library can panic on malformed input
+			redacted = RedactLines(text)
 		}
 	}()
 	text = strings.ReplaceAll(text, "\r\n", "\n")
-	// The library miscounts columns behind a tab.
+	// Replace tabs, because the YAML library miscounts columns after a tab.
 	tokens := lexer.Tokenize(strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\t", " "))
-	c := &copier{lines: strings.Split(text, "\n")}
+	r := &redactor{lines: strings.Split(text, "\n")}
 	for _, tk := range tokens {
 		switch {
 		case tk.Type == token.CommentType && IsSecret(tk.Value):
-			c.to(tk.Position.Line-1, tk.Position.Column-1, true)
-			c.out.WriteString(RedactLines(string(c.rest)))
-			c.to(tk.Position.Line-1, math.MaxInt, false)
+			r.advanceTo(tk.Position.Line-1, tk.Position.Column-1, true)
+			r.out.WriteString(RedactLines(string(r.rest)))
+			r.advanceTo(tk.Position.Line-1, math.MaxInt, false)
 		case tk.Type == token.MappingValueType && tk.Prev != nil && tk.Next != nil && IsSecret(tk.Prev.Value):
-			c.hide(tk.Next)
+			r.redactValue(tk.Next)
 		}
 	}
-	c.to(len(c.lines), 0, true)
-	return c.out.String()
+	r.advanceTo(len(r.lines), 0, true)
+	return r.out.String()
 }
 
-// A copier writes a text again, from its beginning to its end.
-type copier struct {
+// A redactor copies a text from start to end and can skip parts of it.
+type redactor struct {
 	lines  []string
 	out    strings.Builder
-	line   int    // where it is, counted from 0
-	rest   []rune // of that line
-	column int    // at which the rest begins
+	line   int    // index of the current line, from 0
+	rest   []rune // unread remainder of the current line
+	column int    // column at which rest begins
 }
 
-// to goes on to a place, and copies what lies before it or leaves it out. Lines keep their
-// numbers, and what follows keeps its column.
-func (c *copier) to(line, column int, copied bool) {
+// advanceTo moves to the given position. It copies the text before that position if keep is true
+// and skips it otherwise. Line numbers and the column of the following text are preserved.
+func (r *redactor) advanceTo(line, column int, keep bool) {
 	for {
-		if c.rest == nil && c.line < len(c.lines) {
-			c.rest = []rune(c.lines[c.line])
+		if r.rest == nil && r.line < len(r.lines) {
+			r.rest = []rune(r.lines[r.line])
 		}
-		n := len(c.rest)
-		if c.line == line {
-			n = max(0, min(n, column-c.column))
+		n := len(r.rest)
+		if r.line == line {
+			n = max(0, min(n, column-r.column))
 		}
 		switch {
-		case copied:
-			c.out.WriteString(string(c.rest[:n]))
-		case c.line == line && c.column == 0:
-			c.out.WriteString(strings.Repeat(" ", n))
+		case keep:
+			r.out.WriteString(string(r.rest[:n]))
+		case r.line == line && r.column == 0:
+			r.out.WriteString(strings.Repeat(" ", n))
 		}
-		c.rest, c.column = c.rest[n:], c.column+n
-		if c.line >= line || c.line >= len(c.lines)-1 {
+		r.rest, r.column = r.rest[n:], r.column+n
+		if r.line >= line || r.line >= len(r.lines)-1 {
 			return
 		}
-		c.out.WriteByte('\n')
-		c.line, c.rest, c.column = c.line+1, nil, 0
+		r.out.WriteByte('\n')
+		r.line, r.rest, r.column = r.line+1, nil, 0
 	}
 }
 
-// hide leaves out a single value, over as many lines as it has.
-func (c *copier) hide(value *token.Token) {
+// redactValue replaces a scalar value, which may span several lines, with the Redacted placeholder.
+func (r *redactor) redactValue(value *token.Token) {
 	for value.Type == token.CommentType && value.Next != nil {
 		value = value.Next
 	}
@@ -128,7 +127,7 @@ func (c *copier) hide(value *token.Token) {
 	case token.MappingStartType, token.SequenceStartType, token.SequenceEntryType, token.CollectEntryType, token.MappingEndType,
 		token.SequenceEndType, token.CommentType, token.DocumentHeaderType, token.DocumentEndType:
 		return
-	case token.LiteralType, token.FoldedType: // the text stands in a token of its own
+	case token.LiteralType, token.FoldedType: // a block scalar's text is in a separate token
 		for next != nil && next.Type == token.CommentType {
 			next = next.Next
 		}
@@ -137,19 +136,19 @@ func (c *copier) hide(value *token.Token) {
 		}
 	}
 	if next != nil && next.Type == token.MappingValueType {
-		return // the next key: there is no value
+		return // the token is the next key, so the value is empty
 	}
 	at := value.Position
-	c.to(at.Line-1, at.Column-1, true)
-	c.out.WriteString(`"` + Redacted + `"`)
+	r.advanceTo(at.Line-1, at.Column-1, true)
+	r.out.WriteString(`"` + Redacted + `"`)
 	switch {
 	case next == nil:
-		c.to(len(c.lines), 0, false)
+		r.advanceTo(len(r.lines), 0, false)
 	case next.Type != token.CommentType:
-		c.to(next.Position.Line-1, next.Position.Column-1, false)
-	case next.Position.Line == at.Line: // the comment goes too
-		c.to(at.Line-1, math.MaxInt, false)
+		r.advanceTo(next.Position.Line-1, next.Position.Column-1, false)
+	case next.Position.Line == at.Line: // also drop a comment on the same line
+		r.advanceTo(at.Line-1, math.MaxInt, false)
 	default:
-		c.to(next.Position.Line-1, 0, false)
+		r.advanceTo(next.Position.Line-1, 0, false)
 	}
 }

@@ -2,11 +2,11 @@ package diag
 
 import "strings"
 
-// Suggest is the candidate that name is a slip of the pen away from (a third of the
-// letters may be wrong, or one of two), or else the first that it is the beginning
-// of, or that is its beginning; "" if none is near.
+// Suggest returns the candidate that name is most likely a typo of. Up to a third of the letters
+// may differ, and at least one. Failing that, it returns the first candidate that has name as a
+// prefix or is a prefix of name. It returns "" if no candidate is close.
 func Suggest(name string, candidates []string) string {
-	nearest := nearestSetting(name, candidates)
+	nearest := nearestCandidate(name, candidates)
 	if EditDistance(name, nearest) <= max(1, min(len(name), len(nearest))/3) {
 		return nearest
 	}
@@ -18,13 +18,13 @@ func Suggest(name string, candidates []string) string {
 	return ""
 }
 
-// nearestSetting is the candidate with the smallest edit distance to name, the
-// first of equals.
-func nearestSetting(name string, candidates []string) string {
+// nearestCandidate returns the candidate with the smallest edit distance to name. Ties go to the
+// first one.
+func nearestCandidate(name string, candidates []string) string {
 	best, distance := "", 0
 	for _, c := range candidates {
 		if best != "" && max(len(c)-len(name), len(name)-len(c)) >= distance {
-			continue // it takes as many insertions or deletions at least
+			continue // the length difference is a lower bound of the edit distance
 		}
 		if d := EditDistance(name, c); best == "" || d < distance {
 			best, distance = c, d
@@ -33,40 +33,40 @@ func nearestSetting(name string, candidates []string) string {
 	return best
 }
 
-// maxSettingName bounds the part of a name that is compared: the longest name
-// that Kafka knows has 62 bytes, and what goes beyond is not a slip of the pen.
-const maxSettingName = 100
+// maxComparedLength limits how many bytes of a name are compared. Kafka's longest setting name has
+// 62 bytes, so a much longer name is not a typo.
+const maxComparedLength = 100
 
-// EditDistance is the least number of insertions, deletions, substitutions and
-// swaps of neighbouring bytes that turn a into b, none of them within another
-// (optimal string alignment).
+// EditDistance returns the optimal string alignment distance: the minimum number of insertions,
+// deletions, substitutions and transpositions of adjacent bytes that turn a into b, with no
+// substring edited twice.
 func EditDistance(a, b string) int {
-	a, b = a[:min(len(a), maxSettingName)], b[:min(len(b), maxSettingName)]
-	for len(a) > 0 && len(b) > 0 && a[0] == b[0] { // an equal beginning costs nothing
+	a, b = a[:min(len(a), maxComparedLength)], b[:min(len(b), maxComparedLength)]
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] { // a common prefix does not change the distance
 		a, b = a[1:], b[1:]
 	}
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
 		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
-	var rows [3][maxSettingName + 1]int // of the beginnings of a: two letters less, one less, this
-	two, one, this := &rows[0], &rows[1], &rows[2]
+	var rows [3][maxComparedLength + 1]int // the last three rows of the distance matrix
+	prevPrev, prev, current := &rows[0], &rows[1], &rows[2]
 	for j := range len(b) + 1 {
-		this[j] = j
+		current[j] = j
 	}
 	for i := range len(a) {
-		two, one, this = one, this, two
-		this[0] = i + 1
+		prevPrev, prev, current = prev, current, prevPrev
+		current[0] = i + 1
 		for j := range len(b) {
-			d := one[j]
+			d := prev[j]
 			if a[i] != b[j] {
 				d++
 			}
-			d = min(d, this[j]+1, one[j+1]+1)
+			d = min(d, current[j]+1, prev[j+1]+1)
 			if i > 0 && j > 0 && a[i] == b[j-1] && a[i-1] == b[j] {
-				d = min(d, two[j-1]+1)
+				d = min(d, prevPrev[j-1]+1)
 			}
-			this[j+1] = d
+			current[j+1] = d
 		}
 	}
-	return this[len(b)]
+	return current[len(b)]
 }

@@ -1,4 +1,5 @@
-// Package draft writes a scenario to begin with for a cluster whose settings or manifests somebody has.
+// Package draft generates a starter scenario from the server.properties file or the manifests of an
+// existing cluster.
 package draft
 
 import (
@@ -14,38 +15,40 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// A settingsFile is what a cluster's own file says of it, for a scenario that points at the file.
-type settingsFile struct {
-	path        string   // from where the scenario will stand
-	manifest    bool     // of Strimzi; else server.properties
-	brokers     int      // 0: the file says it
-	racks       int      // the same
-	controllers int      // 0: brokers are controllers too
-	without     []string // settings that are not modelled, with what goes on without them
-	copies      int      // of the topic that is there where the file has none
-	hasTopics   bool     // a manifest has them too
-	topics      []string // their names, when they are known
-	// topicsWithout is the same as without, of the topics.
-	topicsWithout []string
+// A clusterFile holds what was inferred from a cluster's configuration file, in order to generate a
+// scenario that refers to the file.
+type clusterFile struct {
+	path              string   // relative to the generated scenario
+	isManifest        bool     // a Strimzi manifest rather than server.properties
+	brokers           int      // 0 if the file specifies the broker count
+	racks             int      // 0 if the scenario need not specify racks
+	controllers       int      // 0 if the brokers are also controllers
+	brokerOverrides   []string // replacement values for broker settings that are not modeled
+	replicationFactor int      // for the placeholder topic, used if the file has no topics
+	hasTopics         bool     // the manifest also defines topics
+	topics            []string // names of the manifest's topics, once parsed
+	// topicOverrides holds replacement values for topic settings that are not modeled.
+	topicOverrides []string
 }
 
-// Of is a scenario of the cluster that a file describes, and what keeps it from running: path is how it names the
-// file, target where it will stand, and read reads what it names.
-func Of(path, target string, source []byte, read parse.ReadFile) ([]byte, []scenario.Problem) {
-	f := settingsFile{path: path, manifest: IsManifest(source), copies: 3}
-	if f.manifest {
-		f.hasTopics = regexp.MustCompile(`\bkind["']?\s*:\s*["']?KafkaTopic\b`).Match(yamltree.Plain(source))
+// Generate returns a scenario for the cluster that source describes, and any problems that prevent
+// it from running. path is the name by which the scenario refers to the file, target is the
+// scenario's own path, and read loads the files that the scenario references.
+func Generate(path, target string, source []byte, read parse.ReadFile) ([]byte, []scenario.Problem) {
+	f := clusterFile{path: path, isManifest: IsManifest(source), replicationFactor: 3}
+	if f.isManifest {
+		f.hasTopics = regexp.MustCompile(`\bkind["']?\s*:\s*["']?KafkaTopic\b`).Match(yamltree.NormalizeText(source))
 	} else {
-		f.nodes(string(yamltree.Plain(source)))
+		f.inferNodeCounts(string(yamltree.NormalizeText(source)))
 	}
 	for {
-		text := f.scenario()
+		text := f.renderScenario()
 		spec, problems := parse.Scenario(target, text, parse.Options{ReadFile: read})
 		switch {
-		case len(problems) > 0 && !f.learn(problems, text):
+		case len(problems) > 0 && !f.applySuggestedFixes(problems, text):
 			return text, problems
 		case len(problems) > 0:
-		case f.hasTopics && f.topics == nil: // now that they are known, there can be clients
+		case f.hasTopics && f.topics == nil: // with the topic names known, clients can be added
 			for i := range spec.Topics {
 				f.topics = append(f.topics, spec.Topics[i].Name)
 			}
@@ -57,78 +60,80 @@ func Of(path, target string, source []byte, read parse.ReadFile) ([]byte, []scen
 	}
 }
 
-// learn takes from problems what a scenario has to say beside the file; false if that is nothing new.
-func (f *settingsFile) learn(problems []scenario.Problem, text []byte) (learned bool) {
-	topics := bytes.Count(text[:max(0, bytes.Index(text, []byte("\ntopics:")))], []byte("\n")) + 2 // their line
+// applySuggestedFixes adjusts the draft to resolve the problems found in its text. It reports
+// whether it changed anything.
+func (f *clusterFile) applySuggestedFixes(problems []scenario.Problem, text []byte) (changed bool) {
+	topicsLine := bytes.Count(text[:max(0, bytes.Index(text, []byte("\ntopics:")))], []byte("\n")) + 2 // line number of the topics key
 	for _, p := range problems {
-		without := &f.without
-		if f.hasTopics && p.Line >= topics {
-			without = &f.topicsWithout
+		overrides := &f.brokerOverrides
+		if f.hasTopics && p.Line >= topicsLine {
+			overrides = &f.topicOverrides
 		}
-		other := regexp.MustCompile(`; write (\S+: \S+) to go on without`).FindStringSubmatch(p.Message)
+		suggestion := regexp.MustCompile(`; write (\S+: \S+) to go on without`).FindStringSubmatch(p.Message)
 		switch {
-		case other != nil && !slices.Contains(*without, other[1]):
-			*without = append(*without, other[1])
+		case suggestion != nil && !slices.Contains(*overrides, suggestion[1]):
+			*overrides = append(*overrides, suggestion[1])
 		case f.brokers == 0 && strings.Contains(p.Message, "write brokers: 3"):
-			f.brokers = 3 // its node pools are in another file
-		case f.copies > 1 && !f.hasTopics && strings.HasPrefix(p.Message, "replication_factor: "):
-			f.copies-- // there are fewer brokers
+			f.brokers = 3 // the node pools are defined in another file
+		case f.replicationFactor > 1 && !f.hasTopics && strings.HasPrefix(p.Message, "replication_factor: "):
+			f.replicationFactor-- // the cluster has too few brokers
 		case f.hasTopics && strings.HasPrefix(p.Message, "topics has no entry"):
-			f.hasTopics = false // but Kafka's own
+			f.hasTopics = false // the manifest has only Kafka's internal topics
 		default:
 			continue
 		}
-		learned = true
+		changed = true
 	}
-	return learned
+	return changed
 }
 
-// manifestTopics are the topics of a manifest, as a line of a scenario.
-func (f *settingsFile) manifestTopics() string {
+// manifestTopicsLine returns the scenario line that imports the topics of the manifest.
+func (f *clusterFile) manifestTopicsLine() string {
 	config := ""
-	if len(f.topicsWithout) > 0 {
-		config = ", config: {" + strings.Join(f.topicsWithout, ", ") + "}"
+	if len(f.topicOverrides) > 0 {
+		config = ", config: {" + strings.Join(f.topicOverrides, ", ") + "}"
 	}
 	return fmt.Sprintf("topics: [{from: %s%s}]", strconv.Quote(f.path), config)
 }
 
-// IsManifest reports whether a text is one or more manifests of Kubernetes.
+// IsManifest reports whether source contains one or more Kubernetes manifests.
 func IsManifest(source []byte) bool {
-	return regexp.MustCompile(`(?m)^[\s{-]*["']?apiVersion["']?\s*:`).Match(yamltree.Plain(source))
+	return regexp.MustCompile(`(?m)^[\s{-]*["']?apiVersion["']?\s*:`).Match(yamltree.NormalizeText(source))
 }
 
-// nodes takes from a broker's settings how many nodes there are, as far as they say it: by the voters
-// of the controllers' quorum, and by how many copies a topic has.
-func (f *settingsFile) nodes(settings string) {
+// inferNodeCounts estimates the number of brokers, controllers and racks from a broker's settings,
+// using the controller quorum voters and the default replication factor.
+func (f *clusterFile) inferNodeCounts(settings string) {
 	setting := func(name string) string {
-		variable := `(export[ \t]+)?KAFKA_(CFG_)?` + strings.ToUpper(strings.ReplaceAll(name, ".", "_")) // of a container
-		found := regexp.MustCompile(`(?m)^[ \t]*(`+regexp.QuoteMeta(name)+`|`+variable+`)[ \t]*[=: \t][ \t]*(.*?)[ \t\r]*$`).FindAllStringSubmatch(settings, -1)
+		envPattern := `(export[ \t]+)?KAFKA_(CFG_)?` + strings.ToUpper(strings.ReplaceAll(name, ".", "_")) // the setting as a container environment variable
+		found := regexp.MustCompile(`(?m)^[ \t]*(`+regexp.QuoteMeta(name)+`|`+envPattern+`)[ \t]*[=: \t][ \t]*(.*?)[ \t\r]*$`).FindAllStringSubmatch(settings, -1)
 		if len(found) == 0 {
 			return ""
 		}
 		return strings.Trim(found[len(found)-1][4], `"'`)
 	}
-	listed := func(name string) int {
+	listLength := func(name string) int {
 		return len(strings.FieldsFunc(setting(name), func(c rune) bool { return c == ',' }))
 	}
-	const usual = 3
-	copies, _ := strconv.Atoi(setting("default.replication.factor")) // 0 where it is not there
-	servers := listed("controller.quorum.bootstrap.servers")
-	f.brokers, f.controllers = max(usual, copies), max(usual, servers) // one server may stand for all of them
-	if voters := max(listed("controller.quorum.voters"), listed("zookeeper.connect")); voters > 0 {
+	const defaultCount = 3
+	replicationFactor, _ := strconv.Atoi(setting("default.replication.factor")) // 0 if the setting is absent
+	servers := listLength("controller.quorum.bootstrap.servers")
+	f.brokers, f.controllers = max(defaultCount, replicationFactor), max(defaultCount, servers) // a single bootstrap address may front all controllers
+	if voters := max(listLength("controller.quorum.voters"), listLength("zookeeper.connect")); voters > 0 {
 		f.controllers, servers = voters, voters
 	}
 	if roles := setting("process.roles"); strings.Contains(roles, "broker") && strings.Contains(roles, "controller") {
 		f.controllers = 0
-		if servers > 0 { // else they are in another file
-			f.brokers = max(servers, copies)
+		if servers > 0 { // otherwise the controllers are listed in another file
+			f.brokers = max(servers, replicationFactor)
 		}
 	}
-	f.racks, f.copies = min(usual, f.brokers), min(usual, f.brokers)
+	f.racks, f.replicationFactor = min(defaultCount, f.brokers), min(defaultCount, f.brokers)
 }
 
-// scenario writes it: what the file cannot say is marked.
-func (f *settingsFile) scenario() []byte {
+// renderScenario returns the scenario as YAML. Lines with values that the file cannot provide are
+// marked for the user to adapt.
+func (f *clusterFile) renderScenario() []byte {
 	var out bytes.Buffer
 	line := func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
 	line("# What this cluster loses when a leader dies, and for how long it stalls.")
@@ -138,32 +143,32 @@ func (f *settingsFile) scenario() []byte {
 	line("duration: 60 s")
 	line("warmup: 10 s")
 	line("cluster:")
-	if f.manifest {
+	if f.isManifest {
 		line("  from: %s", strconv.Quote(f.path))
 	}
 	if f.brokers > 0 {
 		line("  brokers: %d        # < how many there are", f.brokers)
 	}
-	if !f.manifest {
+	if !f.isManifest {
 		line("  controllers: %d    # 0: brokers are controllers too", f.controllers)
 	}
 	if f.racks > 0 {
 		line("  racks: %d          # < zones that they are spread over", f.racks)
 	}
-	if settings := f.without; !f.manifest {
+	if settings := f.brokerOverrides; !f.isManifest {
 		line("  config: {%s}", strings.Join(append([]string{"file: " + strconv.Quote(f.path)}, settings...), ", "))
 	} else if len(settings) > 0 {
 		line("  config: {%s}", strings.Join(settings, ", "))
 	}
 	topic := "events"
 	if f.hasTopics {
-		line("%s", f.manifestTopics())
+		line("%s", f.manifestTopicsLine())
 		if len(f.topics) == 0 {
 			return out.Bytes()
 		}
 		topic = f.topics[0]
 	} else {
-		line("topics: [{name: events, partitions: 12, replication_factor: %d}]    # <", f.copies)
+		line("topics: [{name: events, partitions: 12, replication_factor: %d}]    # <", f.replicationFactor)
 	}
 	line("producers:")
 	line("  - {name: app, topic: %s, rate: 1000/s, record_size: 1 KiB, client: java}    # <", topic)

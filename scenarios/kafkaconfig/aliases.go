@@ -5,21 +5,21 @@ import (
 	"strings"
 )
 
-// An alias is another client's name for a setting of Kafka.
-type alias struct {
+// A settingAlias is another client library's name for a Kafka setting.
+type settingAlias struct {
 	client, name string
-	kafka        string // Kafka's own name; "" if it has nothing equal
+	kafkaName    string // "" if Kafka's Java client has no equivalent
 	remark       string
 }
 
-// aliases are the names that differ and change answers: librdkafka's CONFIGURATION.md, and the
-// Config of Sarama.
-func aliases(place Scope) []alias {
+// settingAliases returns the settings that affect results and that have a different name in
+// librdkafka (CONFIGURATION.md) or Sarama (Config).
+func settingAliases(scope Scope) []settingAlias {
 	const rd, sarama = "librdkafka", "Sarama"
-	const inBytes, span = "in bytes", "in milliseconds"
-	switch place {
+	const inBytes, inMillis = "in bytes", "in milliseconds"
+	switch scope {
 	case ProducerScope:
-		return []alias{
+		return []settingAlias{
 			{rd, "request.required.acks", "acks", ""},
 			{rd, "message.send.max.retries", "retries", ""},
 			{rd, "message.timeout.ms", "delivery.timeout.ms", ""},
@@ -34,17 +34,17 @@ func aliases(place Scope) []alias {
 			{rd, "topic.metadata.refresh.interval.ms", "metadata.max.age.ms", ""},
 			{sarama, "Producer.RequiredAcks", "acks", ""},
 			{sarama, "Producer.Retry.Max", "retries", ""},
-			{sarama, "Producer.Retry.Backoff", "retry.backoff.ms", span},
-			{sarama, "Producer.Flush.Frequency", "linger.ms", span},
+			{sarama, "Producer.Retry.Backoff", "retry.backoff.ms", inMillis},
+			{sarama, "Producer.Flush.Frequency", "linger.ms", inMillis},
 			{sarama, "Producer.Flush.Bytes", "batch.size", ""},
 			{sarama, "Producer.Compression", "compression.type", ""},
 			{sarama, "Producer.MaxMessageBytes", "max.request.size", ""},
-			{sarama, "Producer.Timeout", "request.timeout.ms", span},
+			{sarama, "Producer.Timeout", "request.timeout.ms", inMillis},
 			{sarama, "Producer.Idempotent", "enable.idempotence", ""},
 			{sarama, "Net.MaxOpenRequests", "max.in.flight.requests.per.connection", ""},
 		}
 	case ConsumerScope:
-		return []alias{
+		return []settingAlias{
 			{rd, "fetch.wait.max.ms", "fetch.max.wait.ms", ""},
 			{rd, "fetch.message.max.bytes", "max.partition.fetch.bytes", ""},
 			{rd, "fetch.error.backoff.ms", "retry.backoff.ms", ""},
@@ -54,33 +54,34 @@ func aliases(place Scope) []alias {
 			{rd, "queued.min.messages", "", "which fetches no more than its next poll needs"},
 			{rd, "queued.max.messages.kbytes", "", "which fetches no more than its next poll needs"},
 			{rd, "enable.auto.offset.store", "", "which commits what it has returned from poll"},
-			{sarama, "Consumer.Group.Session.Timeout", "session.timeout.ms", span},
-			{sarama, "Consumer.Group.Heartbeat.Interval", "heartbeat.interval.ms", span},
-			{sarama, "Consumer.MaxWaitTime", "fetch.max.wait.ms", span},
+			{sarama, "Consumer.Group.Session.Timeout", "session.timeout.ms", inMillis},
+			{sarama, "Consumer.Group.Heartbeat.Interval", "heartbeat.interval.ms", inMillis},
+			{sarama, "Consumer.MaxWaitTime", "fetch.max.wait.ms", inMillis},
 			{sarama, "Consumer.Fetch.Min", "fetch.min.bytes", ""},
 			{sarama, "Consumer.Fetch.Default", "max.partition.fetch.bytes", ""},
 			{sarama, "Consumer.Offsets.Initial", "auto.offset.reset", "earliest or latest"},
-			{sarama, "Consumer.Offsets.AutoCommit.Interval", "auto.commit.interval.ms", span},
+			{sarama, "Consumer.Offsets.AutoCommit.Interval", "auto.commit.interval.ms", inMillis},
 		}
 	case BrokerScope, TopicScope:
 	}
 	return nil
 }
 
-// CanonicalName says which setting of Kafka another client's is; "" if the name is nobody's.
-func CanonicalName(place Scope, name string) string {
-	for _, a := range aliases(place) {
+// ExplainAlias returns a message that names the Kafka equivalent of another client library's
+// setting, or "" if the name is not a known alias.
+func ExplainAlias(scope Scope, name string) string {
+	for _, a := range settingAliases(scope) {
 		switch {
 		case a.name != name:
-		case a.kafka == "":
+		case a.kafkaName == "":
 			return fmt.Sprintf("%s's %s has no equal in Kafka's own client, %s", a.client, name, a.remark)
 		case a.remark == "":
-			return fmt.Sprintf("%s's %s is Kafka's %s", a.client, name, a.kafka)
+			return fmt.Sprintf("%s's %s is Kafka's %s", a.client, name, a.kafkaName)
 		default:
-			return fmt.Sprintf("%s's %s is Kafka's %s, %s", a.client, name, a.kafka, a.remark)
+			return fmt.Sprintf("%s's %s is Kafka's %s, %s", a.client, name, a.kafkaName, a.remark)
 		}
 	}
-	if dotted := strings.ReplaceAll(name, "_", "."); dotted != name && place.Defines(dotted) {
+	if dotted := strings.ReplaceAll(name, "_", "."); dotted != name && scope.Defines(dotted) {
 		return fmt.Sprintf("kafka-python's %s is Kafka's %s", name, dotted)
 	}
 	return ""

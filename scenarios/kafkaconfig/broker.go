@@ -7,14 +7,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// BrokerConfig is what the model uses of a broker's settings; BrokerRules
-// says which field is which. One that it learned to use later is tagged omitempty, and is
-// then left out of the hash at its default.
+// BrokerConfig holds the broker settings that the models use. BrokerRules maps each setting to its
+// field. Fields added after hashes were first stored are tagged omitempty, and the hash omits them
+// at their default value.
 type BrokerConfig struct {
 	ReplicaFetchers          int
 	ReplicaFetchWaitMax      time.Duration
 	ReplicaFetchMinBytes     unit.Bytes
-	ReplicaFetchMaxBytes     unit.Bytes // of a partition
+	ReplicaFetchMaxBytes     unit.Bytes // limit per partition
 	ReplicaFetchResponseMax  unit.Bytes
 	ReplicaFetchBackoff      time.Duration
 	ReplicaLagTimeMax        time.Duration
@@ -38,23 +38,23 @@ type BrokerConfig struct {
 	GroupInitialRebalance    time.Duration
 	GroupMinSessionTimeout   time.Duration
 	GroupMaxSessionTimeout   time.Duration
-	OffsetsMinInsyncReplicas int           // the cluster's min.insync.replicas, which __consumer_offsets takes
+	OffsetsMinInsyncReplicas int           // the cluster's min.insync.replicas, which __consumer_offsets inherits
 	OffsetsUncleanElection   bool          // the cluster's unclean.leader.election.enable
 	RegistrationTimeout      time.Duration `json:",omitempty"`
 	OffsetsFlushMessages     int64         `json:",omitempty"` // the cluster's log.flush.interval.messages; Unbounded by default
 	OffsetsFlushTime         time.Duration `json:",omitempty"` // the cluster's log.flush.interval.ms; Forever by default
 	FlushCheckInterval       time.Duration `json:",omitempty"`
 	TransactionTimeoutMax    time.Duration `json:",omitempty"`
-	TransactionsReplicated   int           `json:",omitempty"` // of __transaction_state, as the next two
+	TransactionsReplicated   int           `json:",omitempty"` // replication factor of __transaction_state
 	TransactionsMinISR       int           `json:",omitempty"`
 	TransactionsPartitions   int           `json:",omitempty"`
-	OffsetsRetention         time.Duration `json:"-"` // no run goes by it, only a warning
+	OffsetsRetention         time.Duration `json:"-"` // used only for a warning, not by the models
 	TransactionCheckInterval time.Duration `json:",omitempty"`
 	RetentionCheckInterval   time.Duration
-	ConsumerHeartbeat        time.Duration       `json:",omitempty"` // of groups in the consumer protocol, like the next two
+	ConsumerHeartbeat        time.Duration       `json:",omitempty"` // heartbeat interval of groups that use the KIP-848 consumer protocol
 	ConsumerSession          time.Duration       `json:",omitempty"`
 	ConsumerAssignment       time.Duration       `json:",omitempty"`
-	ConsumerBounds           [3][2]time.Duration `json:"-"` // the least and the most of each
+	ConsumerBounds           [3][2]time.Duration `json:"-"` // minimum and maximum of ConsumerHeartbeat, ConsumerSession and ConsumerAssignment
 	QuotaWindows             int                 `json:",omitempty"`
 	QuotaWindow              time.Duration       `json:",omitempty"`
 	// ReplicaDeleteDelay is how long a replica that was reassigned away still occupies the disk. It is the
@@ -62,75 +62,78 @@ type BrokerConfig struct {
 	ReplicaDeleteDelay time.Duration `json:",omitempty"`
 }
 
-// BrokerRules are the settings of a broker or a controller that the model uses. Defaults and ranges are those
-// of 4.3: ReplicationConfigs, ServerLogConfigs, KRaftConfigs, QuorumConfig, GroupCoordinatorConfig,
-// TransactionLogConfig and SocketServerConfigs. Where Kafka has no range, or a bound with which its tasks
-// would run without a pause, the least value is 1.
+// BrokerRules returns the rules for the broker and controller settings that the models use.
+// Defaults and ranges are those of Kafka 4.3: ReplicationConfigs, ServerLogConfigs, KRaftConfigs,
+// QuorumConfig, GroupCoordinatorConfig, TransactionLogConfig and SocketServerConfigs. The minimum
+// is 1 where Kafka has no range, or where its lower bound would make a periodic task run without
+// pause.
 func BrokerRules(c *BrokerConfig) []Rule {
 	return []Rule{
 		{"auto.leader.rebalance.enable", "true", "preferred leaders get their partitions back", BindBool(&c.AutoLeaderRebalance)},
-		{"broker.heartbeat.interval.ms", "2000", "how often a broker tells the controller that it lives", millis(fromInt(1), &c.HeartbeatInterval)},
-		{"broker.session.timeout.ms", "9000", "for how long it may send no heartbeat before it is fenced", millis(fromInt(1), &c.SessionTimeout)},
+		{"broker.heartbeat.interval.ms", "2000", "how often a broker tells the controller that it lives", bindMillis(intAtLeast(1), &c.HeartbeatInterval)},
+		{"broker.session.timeout.ms", "9000", "for how long it may send no heartbeat before it is fenced", bindMillis(intAtLeast(1), &c.SessionTimeout)},
 		{"controlled.shutdown.enable", "true", "a broker that is asked to stop hands its leaders over first", BindBool(&c.ControlledShutdown)},
-		{"controller.quorum.append.linger.ms", "25", "how long the controller collects changes before it writes them", millis(fromInt(0), &c.QuorumAppendLinger)},
-		{"controller.quorum.election.timeout.ms", "1000", "how long a controller waits for votes before it tries again", millis(fromInt(1), &c.QuorumElectionTimeout)},
-		{"controller.quorum.fetch.timeout.ms", "2000", "for how long the active controller may not respond before another one is elected", millis(fromInt(1), &c.QuorumFetchTimeout)},
-		{"group.consumer.assignment.interval.ms", "1000", "in the consumer protocol: how soon partitions are assigned again after the last time; releases before 4.3 do not wait", millis(fromInt(0), &c.ConsumerAssignment)},
-		{"group.consumer.heartbeat.interval.ms", "5000", "how often its members tell that they live, and hear of their partitions", millis(fromInt(1), &c.ConsumerHeartbeat)},
-		{"group.consumer.max.assignment.interval.ms", "15000", "the longest group.consumer.assignment.interval.ms", millis(fromInt(0), &c.ConsumerBounds[2][1])},
-		{"group.consumer.max.heartbeat.interval.ms", "15000", "the longest group.consumer.heartbeat.interval.ms", millis(fromInt(1), &c.ConsumerBounds[0][1])},
-		{"group.consumer.max.session.timeout.ms", "60000", "the longest group.consumer.session.timeout.ms", millis(fromInt(1), &c.ConsumerBounds[1][1])},
-		{"group.consumer.min.assignment.interval.ms", "0", "the shortest group.consumer.assignment.interval.ms", millis(fromInt(0), &c.ConsumerBounds[2][0])},
-		{"group.consumer.min.heartbeat.interval.ms", "5000", "the shortest group.consumer.heartbeat.interval.ms", millis(fromInt(1), &c.ConsumerBounds[0][0])},
-		{"group.consumer.min.session.timeout.ms", "45000", "the shortest group.consumer.session.timeout.ms", millis(fromInt(1), &c.ConsumerBounds[1][0])},
-		{"group.consumer.session.timeout.ms", "45000", "for how long such a member may send no heartbeat before its partitions go to others", millis(fromInt(1), &c.ConsumerSession)},
-		{"group.initial.rebalance.delay.ms", "3000", "how long a new group waits for more members", millis(fromInt(0), &c.GroupInitialRebalance)},
-		{"group.max.session.timeout.ms", "1800000", "the longest session.timeout.ms that a member may ask for", millis(fromInt(1), &c.GroupMaxSessionTimeout)},
-		{"group.min.session.timeout.ms", "6000", "the shortest", millis(fromInt(1), &c.GroupMinSessionTimeout)},
-		{"initial.broker.registration.timeout.ms", "60000", "for how long a broker that starts tries to register", millis(fromInt(1), &c.RegistrationTimeout)},
-		{"leader.imbalance.check.interval.seconds", "300", "how often leaders are brought back to preferred replicas", lasting(fromLong(1), time.Second, &c.LeaderImbalanceInterval)},
-		{"log.flush.scheduler.interval.ms", MaxLong, "how often a broker looks for logs that flush.ms wants synced", millis(fromLong(1), &c.FlushCheckInterval)},
-		{"log.retention.check.interval.ms", "300000", "how often it looks for segments to delete", millis(fromLong(1), &c.RetentionCheckInterval)},
-		{"num.io.threads", "8", "threads that process requests", BindInt(fromInt(1), &c.IOThreads)},
-		{"num.network.threads", "3", "threads that read requests and write answers", BindInt(fromInt(1), &c.NetworkThreads)},
-		{"num.recovery.threads.per.data.dir", "2", "threads that check logs after an unclean stop", BindInt(fromInt(1), &c.RecoveryThreads)},
-		// Kafka has no upper limit here either, and nobody has a thousand threads for each other broker.
+		{"controller.quorum.append.linger.ms", "25", "how long the controller collects changes before it writes them", bindMillis(intAtLeast(0), &c.QuorumAppendLinger)},
+		{"controller.quorum.election.timeout.ms", "1000", "how long a controller waits for votes before it tries again", bindMillis(intAtLeast(1), &c.QuorumElectionTimeout)},
+		{"controller.quorum.fetch.timeout.ms", "2000", "for how long the active controller may not respond before another one is elected", bindMillis(intAtLeast(1), &c.QuorumFetchTimeout)},
+		{"group.consumer.assignment.interval.ms", "1000", "in the consumer protocol: how soon partitions are assigned again after the last time; releases before 4.3 do not wait", bindMillis(intAtLeast(0), &c.ConsumerAssignment)},
+		{"group.consumer.heartbeat.interval.ms", "5000", "how often its members tell that they live, and hear of their partitions", bindMillis(intAtLeast(1), &c.ConsumerHeartbeat)},
+		{"group.consumer.max.assignment.interval.ms", "15000", "the longest group.consumer.assignment.interval.ms", bindMillis(intAtLeast(0), &c.ConsumerBounds[2][1])},
+		{"group.consumer.max.heartbeat.interval.ms", "15000", "the longest group.consumer.heartbeat.interval.ms", bindMillis(intAtLeast(1), &c.ConsumerBounds[0][1])},
+		{"group.consumer.max.session.timeout.ms", "60000", "the longest group.consumer.session.timeout.ms", bindMillis(intAtLeast(1), &c.ConsumerBounds[1][1])},
+		{"group.consumer.min.assignment.interval.ms", "0", "the shortest group.consumer.assignment.interval.ms", bindMillis(intAtLeast(0), &c.ConsumerBounds[2][0])},
+		{"group.consumer.min.heartbeat.interval.ms", "5000", "the shortest group.consumer.heartbeat.interval.ms", bindMillis(intAtLeast(1), &c.ConsumerBounds[0][0])},
+		{"group.consumer.min.session.timeout.ms", "45000", "the shortest group.consumer.session.timeout.ms", bindMillis(intAtLeast(1), &c.ConsumerBounds[1][0])},
+		{"group.consumer.session.timeout.ms", "45000", "for how long such a member may send no heartbeat before its partitions go to others", bindMillis(intAtLeast(1), &c.ConsumerSession)},
+		{"group.initial.rebalance.delay.ms", "3000", "how long a new group waits for more members", bindMillis(intAtLeast(0), &c.GroupInitialRebalance)},
+		{"group.max.session.timeout.ms", "1800000", "the longest session.timeout.ms that a member may ask for", bindMillis(intAtLeast(1), &c.GroupMaxSessionTimeout)},
+		{"group.min.session.timeout.ms", "6000", "the shortest", bindMillis(intAtLeast(1), &c.GroupMinSessionTimeout)},
+		{"initial.broker.registration.timeout.ms", "60000", "for how long a broker that starts tries to register", bindMillis(intAtLeast(1), &c.RegistrationTimeout)},
+		{"leader.imbalance.check.interval.seconds", "300", "how often leaders are brought back to preferred replicas", bindDuration(longAtLeast(1), time.Second, &c.LeaderImbalanceInterval)},
+		{"log.flush.scheduler.interval.ms", MaxLong, "how often a broker looks for logs that flush.ms wants synced", bindMillis(longAtLeast(1), &c.FlushCheckInterval)},
+		{"log.retention.check.interval.ms", "300000", "how often it looks for segments to delete", bindMillis(longAtLeast(1), &c.RetentionCheckInterval)},
+		{"num.io.threads", "8", "threads that process requests", BindInt(intAtLeast(1), &c.IOThreads)},
+		{"num.network.threads", "3", "threads that read requests and write answers", BindInt(intAtLeast(1), &c.NetworkThreads)},
+		{"num.recovery.threads.per.data.dir", "2", "threads that check logs after an unclean stop", BindInt(intAtLeast(1), &c.RecoveryThreads)},
+		// Kafka has no upper limit, but more than 1,000 fetcher threads per source broker is
+		// unrealistic.
 		{"num.replica.fetchers", "1", "threads that replicate from each other broker", BindInt(IntRange{1, 1000}, &c.ReplicaFetchers)},
-		{"offsets.commit.timeout.ms", "5000", "how long a commit of offsets may wait for its replicas", millis(fromInt(1), &c.OffsetsCommitTimeout)},
-		{"offsets.retention.minutes", "10080", "for how long a group without members keeps its committed offsets", lasting(fromInt(1), time.Minute, &c.OffsetsRetention)},
-		// Kafka has no upper limit; a broker that leads so many partitions does nothing else.
+		{"offsets.commit.timeout.ms", "5000", "how long a commit of offsets may wait for its replicas", bindMillis(intAtLeast(1), &c.OffsetsCommitTimeout)},
+		{"offsets.retention.minutes", "10080", "for how long a group without members keeps its committed offsets", bindDuration(intAtLeast(1), time.Minute, &c.OffsetsRetention)},
+		// Kafka has no upper limit, but more partitions than this would fully occupy a broker.
 		{"offsets.topic.num.partitions", "50", "partitions of __consumer_offsets", BindInt(IntRange{1, 100_000}, &c.OffsetsPartitions)},
 		{"offsets.topic.replication.factor", "3", "its replicas; with fewer brokers no group starts", BindInt(IntRange{1, 32767}, &c.OffsetsReplicationFactor)},
-		// Kafka has no upper limits; a broker keeps a sum of each window for each client.
+		// Kafka has no upper limits here. They are needed because a broker keeps one sum per window
+		// for each client.
 		{"quota.window.num", "11", "over how many windows a broker takes the rate of a client with a quota", BindInt(IntRange{1, 10_000}, &c.QuotaWindows)},
-		{"quota.window.size.seconds", "1", "how long each is", lasting(IntRange{1, 86_400}, time.Second, &c.QuotaWindow)},
-		{"replica.fetch.backoff.ms", "1000", "how long a follower waits after a failed fetch", millis(fromInt(0), &c.ReplicaFetchBackoff)},
-		{"replica.fetch.max.bytes", "1048576", "how much it takes of a partition at once", BindInt(fromInt(0), &c.ReplicaFetchMaxBytes)},
-		{"replica.fetch.min.bytes", "1", "how much there must be before a leader answers it", BindInt(fromInt(0), &c.ReplicaFetchMinBytes)},
-		{"replica.fetch.response.max.bytes", "10485760", "how much it takes of all partitions at once", BindInt(fromInt(0), &c.ReplicaFetchResponseMax)},
-		{"replica.fetch.wait.max.ms", "500", "how long a leader lets it wait for that", millis(fromInt(0), &c.ReplicaFetchWaitMax)},
-		{"replica.high.watermark.checkpoint.interval.ms", "5000", "how often high watermarks are saved", millis(fromLong(1), &c.HWCheckpointInterval)},
-		{"replica.lag.time.max.ms", "30000", "for how long a follower may not have caught up before it leaves the ISR", millis(fromLong(1), &c.ReplicaLagTimeMax)},
-		{"replica.socket.timeout.ms", "30000", "how long a follower waits for an answer", millis(fromInt(1), &c.ReplicaSocketTimeout)},
-		{"transaction.abort.timed.out.transaction.cleanup.interval.ms", "10000", "how often transactions that have timed out are looked for", millis(fromInt(1), &c.TransactionCheckInterval)},
-		{"transaction.max.timeout.ms", "900000", "the longest transaction.timeout.ms that a producer may ask for", millis(fromInt(1), &c.TransactionTimeoutMax)},
-		{"transaction.state.log.min.isr", "2", "replicas of __transaction_state that must be in sync before a transaction goes on", BindInt(fromInt(1), &c.TransactionsMinISR)},
+		{"quota.window.size.seconds", "1", "how long each is", bindDuration(IntRange{1, 86_400}, time.Second, &c.QuotaWindow)},
+		{"replica.fetch.backoff.ms", "1000", "how long a follower waits after a failed fetch", bindMillis(intAtLeast(0), &c.ReplicaFetchBackoff)},
+		{"replica.fetch.max.bytes", "1048576", "how much it takes of a partition at once", BindInt(intAtLeast(0), &c.ReplicaFetchMaxBytes)},
+		{"replica.fetch.min.bytes", "1", "how much there must be before a leader answers it", BindInt(intAtLeast(0), &c.ReplicaFetchMinBytes)},
+		{"replica.fetch.response.max.bytes", "10485760", "how much it takes of all partitions at once", BindInt(intAtLeast(0), &c.ReplicaFetchResponseMax)},
+		{"replica.fetch.wait.max.ms", "500", "how long a leader lets it wait for that", bindMillis(intAtLeast(0), &c.ReplicaFetchWaitMax)},
+		{"replica.high.watermark.checkpoint.interval.ms", "5000", "how often high watermarks are saved", bindMillis(longAtLeast(1), &c.HWCheckpointInterval)},
+		{"replica.lag.time.max.ms", "30000", "for how long a follower may not have caught up before it leaves the ISR", bindMillis(longAtLeast(1), &c.ReplicaLagTimeMax)},
+		{"replica.socket.timeout.ms", "30000", "how long a follower waits for an answer", bindMillis(intAtLeast(1), &c.ReplicaSocketTimeout)},
+		{"transaction.abort.timed.out.transaction.cleanup.interval.ms", "10000", "how often transactions that have timed out are looked for", bindMillis(intAtLeast(1), &c.TransactionCheckInterval)},
+		{"transaction.max.timeout.ms", "900000", "the longest transaction.timeout.ms that a producer may ask for", bindMillis(intAtLeast(1), &c.TransactionTimeoutMax)},
+		{"transaction.state.log.min.isr", "2", "replicas of __transaction_state that must be in sync before a transaction goes on", BindInt(intAtLeast(1), &c.TransactionsMinISR)},
 		{"transaction.state.log.num.partitions", "50", "its partitions", BindInt(IntRange{1, 100_000}, &c.TransactionsPartitions)},
 		{"transaction.state.log.replication.factor", "3", "replicas of __transaction_state; with fewer brokers no transactional producer starts", BindInt(IntRange{1, 32767}, &c.TransactionsReplicated)},
-		{"unclean.leader.election.interval.ms", "300000", "how often an unclean election is tried where it is allowed", millis(fromLong(1), &c.UncleanElectionInterval)},
+		{"unclean.leader.election.interval.ms", "300000", "how often an unclean election is tried where it is allowed", bindMillis(longAtLeast(1), &c.UncleanElectionInterval)},
 	}
 }
 
-// unmodelledOfBrokers are settings that change answers and are refused: whoever makes the model use one moves its row to
-// BrokerRules.
-func unmodelledOfBrokers() []RejectedSetting {
+// rejectedBrokerSettings returns the broker settings that affect results but are not modelled, so
+// other values than the default are rejected. To model one, move its row to BrokerRules.
+func rejectedBrokerSettings() []RejectedSetting {
 	const (
 		connecting = "brokers take longer, or less long, to connect to each other after a fault"
 		quorum     = "another controller takes over sooner or later than the model says"
 	)
 	return []RejectedSetting{
 		{"client.quota.callback.class", "", "it gives clients quotas by rules of its own (producer_byte_rate and the like in a client's config are taken)"},
-		{"compression.type", "producer", recompress},
+		{"compression.type", "producer", recompressionEffect},
 		{"controller.quorum.election.backoff.max.ms", "1000", quorum},
 		{"controller.quorum.request.timeout.ms", "2000", quorum},
 		{"controller.quorum.retry.backoff.ms", "20", quorum},
@@ -150,74 +153,76 @@ func unmodelledOfBrokers() []RejectedSetting {
 
 // DefaultBrokerConfig returns the config of a broker that has only Kafka's defaults.
 func DefaultBrokerConfig() BrokerConfig {
-	config := byDefault(BrokerRules)
-	config.takeOffsets(DefaultTopicConfig())
+	config := defaultConfig(BrokerRules)
+	config.inheritTopicDefaults(DefaultTopicConfig())
 	return config
 }
 
-// takeOffsets gives __consumer_offsets what the cluster's topics have: GroupCoordinatorConfig gives it only its
-// segment size, compression and cleanup policy. It also copies the delay for deleted replicas.
-func (c *BrokerConfig) takeOffsets(topics TopicConfig) {
+// inheritTopicDefaults applies the cluster's topic defaults to __consumer_offsets, for which
+// GroupCoordinatorConfig overrides only the segment size, compression and cleanup policy. It also
+// copies the delay for deleted replicas.
+func (c *BrokerConfig) inheritTopicDefaults(topics TopicConfig) {
 	c.OffsetsMinInsyncReplicas, c.OffsetsUncleanElection = topics.MinInsyncReplicas, topics.UncleanElection
 	c.OffsetsFlushMessages, c.OffsetsFlushTime = topics.FlushMessages, topics.FlushTime
 	c.ReplicaDeleteDelay = topics.FileDeleteDelay
 }
 
-// DecodeBrokerConfig reads the cluster's config: what a broker or a controller
-// takes, and the defaults of its topics, which are checked here and used by
-// TopicDefaults.
+// DecodeBrokerConfig decodes a cluster's broker and controller settings. It also validates the
+// cluster's topic defaults, which TopicDefaults decodes.
 func DecodeBrokerConfig(settings []Setting) (BrokerConfig, []diag.Problem) {
 	config := DefaultBrokerConfig()
 	rules := append(BrokerRules(&config), topicDefaultRules(settings, &TopicConfig{})...)
 	problems := applySettings(BrokerScope, settings, rules)
-	config.takeOffsets(TopicDefaults(settings))
+	config.inheritTopicDefaults(TopicDefaults(settings))
 	if len(problems) == 0 {
 		problems = brokerConflicts(config, settings)
 	}
 	return config, problems
 }
 
-// brokerConflicts holds the requirements between settings of
-// KafkaConfig.validateValues and GroupCoordinatorConfig, and one that Kafka leaves to its user.
+// brokerConflicts checks the constraints between broker settings that KafkaConfig.validateValues
+// and GroupCoordinatorConfig enforce. It also requires a session timeout of at least the heartbeat
+// interval, which Kafka does not check.
 func brokerConflicts(c BrokerConfig, settings []Setting) []diag.Problem {
 	var problems []diag.Problem
 	if c.SessionTimeout < c.HeartbeatInterval {
-		problems = append(problems, conflict(settings, []string{"broker.session.timeout.ms", "broker.heartbeat.interval.ms"},
+		problems = append(problems, conflictProblem(settings, []string{"broker.session.timeout.ms", "broker.heartbeat.interval.ms"},
 			"broker.session.timeout.ms (%g s) is shorter than the heartbeat interval (%g s): brokers are fenced all the time; let a session be several heartbeats long",
 			c.SessionTimeout.Seconds(), c.HeartbeatInterval.Seconds()))
 	}
 	if c.ReplicaFetchWaitMax > c.ReplicaSocketTimeout {
-		problems = append(problems, conflict(settings, []string{"replica.socket.timeout.ms", "replica.fetch.wait.max.ms"},
+		problems = append(problems, conflictProblem(settings, []string{"replica.socket.timeout.ms", "replica.fetch.wait.max.ms"},
 			"replica.socket.timeout.ms (%v) must be at least replica.fetch.wait.max.ms (%v)",
 			c.ReplicaSocketTimeout, c.ReplicaFetchWaitMax))
 	}
 	if c.ReplicaFetchWaitMax > c.ReplicaLagTimeMax {
-		problems = append(problems, conflict(settings, []string{"replica.lag.time.max.ms", "replica.fetch.wait.max.ms"},
+		problems = append(problems, conflictProblem(settings, []string{"replica.lag.time.max.ms", "replica.fetch.wait.max.ms"},
 			"replica.lag.time.max.ms (%v) must be at least replica.fetch.wait.max.ms (%v)",
 			c.ReplicaLagTimeMax, c.ReplicaFetchWaitMax))
 	}
 	if c.GroupMinSessionTimeout > c.GroupMaxSessionTimeout {
-		problems = append(problems, conflict(settings, []string{"group.max.session.timeout.ms", "group.min.session.timeout.ms"},
+		problems = append(problems, conflictProblem(settings, []string{"group.max.session.timeout.ms", "group.min.session.timeout.ms"},
 			"group.max.session.timeout.ms (%v) must be at least group.min.session.timeout.ms (%v)",
 			c.GroupMaxSessionTimeout, c.GroupMinSessionTimeout))
 	}
-	return append(problems, consumerBounds(&c, settings)...)
+	return append(problems, consumerProtocolConflicts(&c, settings)...)
 }
 
-// consumerBounds holds what GroupCoordinatorConfig requires of the consumer protocol's settings.
-func consumerBounds(c *BrokerConfig, settings []Setting) []diag.Problem {
+// consumerProtocolConflicts checks the constraints that GroupCoordinatorConfig places on the
+// settings of the KIP-848 consumer protocol.
+func consumerProtocolConflicts(c *BrokerConfig, settings []Setting) []diag.Problem {
 	var problems []diag.Problem
-	for i, is := range []time.Duration{c.ConsumerHeartbeat, c.ConsumerSession, c.ConsumerAssignment} {
+	for i, value := range []time.Duration{c.ConsumerHeartbeat, c.ConsumerSession, c.ConsumerAssignment} {
 		least, most := c.ConsumerBounds[i][0], c.ConsumerBounds[i][1]
-		if is >= least && is <= most {
+		if value >= least && value <= most {
 			continue
 		}
-		of := []string{"heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms"}[i]
-		problems = append(problems, conflict(settings, []string{"group.consumer." + of, "group.consumer.min." + of, "group.consumer.max." + of},
-			"group.consumer.%s (%v) is outside group.consumer.min.%s (%v) … group.consumer.max.%s (%v), and no broker starts with that", of, is, of, least, of, most))
+		suffix := []string{"heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms"}[i]
+		problems = append(problems, conflictProblem(settings, []string{"group.consumer." + suffix, "group.consumer.min." + suffix, "group.consumer.max." + suffix},
+			"group.consumer.%s (%v) is outside group.consumer.min.%s (%v) … group.consumer.max.%s (%v), and no broker starts with that", suffix, value, suffix, least, suffix, most))
 	}
 	if c.ConsumerHeartbeat >= c.ConsumerSession {
-		problems = append(problems, conflict(settings, []string{"group.consumer.heartbeat.interval.ms", "group.consumer.session.timeout.ms"},
+		problems = append(problems, conflictProblem(settings, []string{"group.consumer.heartbeat.interval.ms", "group.consumer.session.timeout.ms"},
 			"group.consumer.heartbeat.interval.ms (%v) must be less than group.consumer.session.timeout.ms (%v)", c.ConsumerHeartbeat, c.ConsumerSession))
 	}
 	return problems

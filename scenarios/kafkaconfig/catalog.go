@@ -38,28 +38,28 @@ type CatalogGroup struct {
 	CompactedOnly bool   // the settings are harmless unless a topic is compacted
 
 	broker, topic, producer, consumer string
-	client                            string // producers and consumers
-	common                            string // brokers, producers and consumers
+	client                            string // settings of both producers and consumers
+	common                            string // settings of brokers, producers and consumers
 }
 
 // A CatalogEntry is one setting of a CatalogGroup.
 type CatalogEntry struct {
-	Name, ValueType, Assumed string
+	Name, ValueType, AssumedValues string
 }
 
-// Entries yields the group's settings for a place.
-func (g *CatalogGroup) Entries(place Scope) iter.Seq[CatalogEntry] {
+// Entries yields the group's settings for a scope.
+func (g *CatalogGroup) Entries(scope Scope) iter.Seq[CatalogEntry] {
 	lists := [...][3]string{
 		BrokerScope:   {g.common, g.broker},
 		TopicScope:    {g.topic},
 		ProducerScope: {g.common, g.client, g.producer},
 		ConsumerScope: {g.common, g.client, g.consumer},
-	}[place]
+	}[scope]
 	return func(yield func(CatalogEntry) bool) {
 		for _, list := range lists {
 			for text := range strings.FieldsSeq(list) {
 				var e CatalogEntry
-				text, e.Assumed, _ = strings.Cut(text, "=")
+				text, e.AssumedValues, _ = strings.Cut(text, "=")
 				if e.Name, e.ValueType, _ = strings.Cut(text, ":"); !yield(e) {
 					return
 				}
@@ -69,9 +69,9 @@ func (g *CatalogGroup) Entries(place Scope) iter.Seq[CatalogEntry] {
 }
 
 // findInGroups returns the group that lists a setting, or nil.
-func findInGroups(groups []CatalogGroup, place Scope, name string) (*CatalogGroup, CatalogEntry) {
+func findInGroups(groups []CatalogGroup, scope Scope, name string) (*CatalogGroup, CatalogEntry) {
 	for i := range groups {
-		for e := range groups[i].Entries(place) {
+		for e := range groups[i].Entries(scope) {
 			if e.Name == name {
 				return &groups[i], e
 			}
@@ -108,7 +108,8 @@ func UnmetRequirement(valueType, value string) string {
 	return want
 }
 
-// numberRequirement is requirement for a numeric type whose range is "LOW,HIGH"; either bound may be missing.
+// numberRequirement implements UnmetRequirement for a numeric type. bounds has the form "LOW,HIGH",
+// and either bound may be missing.
 func numberRequirement(kind, bounds, value string) string {
 	lowText, highText, _ := strings.Cut(bounds, ",")
 	want := "a number"
@@ -144,7 +145,7 @@ func (e CatalogEntry) IsAssumed(value string) bool {
 		return slices.Contains(listValue(value), "classic") && slices.Contains(listValue(value), "consumer")
 	}
 	v, notNumber := strconv.ParseFloat(value, 64)
-	for assumed := range strings.SplitSeq(e.Assumed, "|") {
+	for assumed := range strings.SplitSeq(e.AssumedValues, "|") {
 		assumed, orMore := strings.CutSuffix(assumed, "+")
 		limit, err := strconv.ParseFloat(assumed, 64)
 		if strings.EqualFold(value, assumed) || notNumber == nil && err == nil && (v == limit || orMore && v > limit) {
@@ -154,7 +155,7 @@ func (e CatalogEntry) IsAssumed(value string) bool {
 	return false
 }
 
-// listValue splits a value of Kafka's type LIST.
+// listValue splits a value of Kafka's type LIST into its items.
 func listValue(value string) []string {
 	var items []string
 	for item := range strings.SplitSeq(strings.Trim(value, "[]"), ",") {
@@ -187,32 +188,33 @@ func ClassifyInvalid(want string) Classification {
 
 // Classify returns the status of a setting that the models do not use and that is not an error. A name that no table
 // or rule covers counts as not modelled, never as harmless.
-func (p Scope) Classify(name, value string) Classification {
+func (s Scope) Classify(name, value string) Classification {
 	value = strings.TrimSpace(value)
-	if p == BrokerScope && enablesTLS(name, value) {
-		return Classification{Status: NotModelled, Reason: withoutTLS}
+	if s == BrokerScope && enablesTLS(name, value) {
+		return Classification{Status: NotModelled, Reason: tlsNotModelledReason}
 	}
-	if c, listed := p.classifyListed(name, value); listed {
+	if c, listed := s.classifyListed(name, value); listed {
 		return c
 	}
-	if c, known := p.classifyForeign(name, value); known {
+	if c, known := s.classifyForeign(name, value); known {
 		return c
 	}
 	return Classification{Status: NotModelled, Reason: "Apache Kafka 4.3 has no such setting, so its effect is unknown"}
 }
 
-// classifyListed classifies the settings that Kafka defines for the place.
-func (p Scope) classifyListed(name, value string) (c Classification, listed bool) {
-	for _, u := range p.Table().Rejected() {
-		if u.Name == name { // any other value is an error
+// classifyListed classifies a setting that Kafka defines for the scope, and reports whether a table
+// lists it.
+func (s Scope) classifyListed(name, value string) (c Classification, listed bool) {
+	for _, u := range s.Table().Rejected() {
+		if u.Name == name { // any value other than the default has already been rejected
 			return Classification{Status: AssumedValue, Reason: "With another value, " + u.Effect}, true
 		}
 	}
 	c.Status = Harmless
-	group, e := findInGroups(HarmlessGroups(), p, name)
+	group, e := findInGroups(HarmlessGroups(), s, name)
 	if group == nil {
 		c.Status = NotModelled
-		if group, e = findInGroups(UnmodelledGroups(), p, name); group == nil {
+		if group, e = findInGroups(UnmodelledGroups(), s, name); group == nil {
 			return c, false
 		}
 	}

@@ -1,18 +1,18 @@
 package kafkaconfig
 
-// Client is whose defaults and habits a client has.
+// Client identifies a Kafka client library, which determines a client's defaults and behaviour.
 type Client uint8
 
-// The clients that the model knows (kafka.md B.3).
+// Modelled client libraries (docs/kafka.md B.3).
 const (
 	Java Client = iota + 1
 	FranzGo
 )
 
-// Acks is what a producer waits for.
+// Acks is a producer's acks setting: which replicas must have a record before it is acknowledged.
 type Acks uint8
 
-// Acknowledgement levels; the zero value is none of them.
+// Acknowledgement levels. The zero value is not a valid level.
 const (
 	AcksNone Acks = iota + 1
 	AcksLeader

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Configuration files also contain names that Kafka 4.3 does not define for the place: those of plugins, of other
-// clients and of older releases.
+// Configuration files also contain names that Kafka 4.3 does not define for their scope: those of
+// plugins, other clients and older releases.
 
 // A pluginFamily is a set of name prefixes under which a plugin has its own settings.
 type pluginFamily struct {
@@ -15,7 +15,7 @@ type pluginFamily struct {
 	reason   string
 }
 
-// pluginFamilies are matched in order.
+// pluginFamilies returns the known plugin families in the order in which they are matched.
 func pluginFamilies() []pluginFamily {
 	return []pluginFamily{
 		{
@@ -50,8 +50,8 @@ func pluginFamilies() []pluginFamily {
 	}
 }
 
-// familyOf returns the family of a plugin's setting, or nil.
-func familyOf(name string) *pluginFamily {
+// findPluginFamily returns the plugin family that a setting belongs to, or nil.
+func findPluginFamily(name string) *pluginFamily {
 	families := pluginFamilies()
 	for i := range families {
 		for prefix := range strings.FieldsSeq(families[i].prefixes) {
@@ -64,28 +64,28 @@ func familyOf(name string) *pluginFamily {
 }
 
 // IsPluginSetting reports whether a name belongs to a listener or to a plugin.
-func IsPluginSetting(name string) bool { return familyOf(name) != nil }
+func IsPluginSetting(name string) bool { return findPluginFamily(name) != nil }
 
-// classifyForeign classifies a name that Kafka 4.3 does not define for the place.
-func (p Scope) classifyForeign(name, value string) (c Classification, known bool) {
-	client := p == ProducerScope || p == ConsumerScope
+// classifyForeign classifies a name that Kafka 4.3 does not define for the scope.
+func (s Scope) classifyForeign(name, value string) (c Classification, known bool) {
+	client := s == ProducerScope || s == ConsumerScope
 	if c, known := classifyListenerOverride(name, value); known {
 		return c, true
 	}
-	if family := familyOf(name); family != nil {
+	if family := findPluginFamily(name); family != nil {
 		return Classification{Status: family.status, Reason: family.reason}, true
 	}
 	switch {
 	case IsRemoved(name):
 		return Classification{Status: Harmless, Reason: "Kafka 4.x ignores this setting of older releases"}, true
-	case p == ProducerScope && ConsumerScope.Defines(name):
+	case s == ProducerScope && ConsumerScope.Defines(name):
 		return Classification{Status: Harmless, Reason: "Only consumers read this setting"}, true
-	case p == ConsumerScope && ProducerScope.Defines(name):
+	case s == ConsumerScope && ProducerScope.Defines(name):
 		return Classification{Status: Harmless, Reason: "Only producers read this setting"}, true
 	case !client || !IsLibrdkafkaSetting(name):
 		return c, false
 	}
-	group, e := findInGroups(librdkafkaUnmodelled(), p, name)
+	group, e := findInGroups(librdkafkaUnmodelled(), s, name)
 	switch {
 	case group == nil:
 		return Classification{Status: Harmless, Reason: "It configures logging, callbacks, addresses or version negotiation in librdkafka"}, true
@@ -98,22 +98,22 @@ func (p Scope) classifyForeign(name, value string) (c Classification, known bool
 // classifyListenerOverride classifies listener.name.LISTENER.SETTING if it is harmless or invalid for a whole broker,
 // or has the assumed value. Listeners also have settings for each SASL mechanism and for authentication plugins.
 func classifyListenerOverride(name, value string) (c Classification, known bool) {
-	rest, is := strings.CutPrefix(name, "listener.name.")
-	if !is {
+	rest, ok := strings.CutPrefix(name, "listener.name.")
+	if !ok {
 		return c, false
 	}
 	_, setting, _ := strings.Cut(rest, ".")
 	for _, word := range []string{".ssl.", ".sasl.", ".oauth"} {
 		if strings.Contains("."+setting, word) {
-			return Classification{Status: Harmless, Reason: familyOf("ssl.").reason}, true
+			return Classification{Status: Harmless, Reason: findPluginFamily("ssl.").reason}, true
 		}
 	}
 	c, known = BrokerScope.classifyListed(setting, value)
-	return c, known && (c.Status == Harmless || c.Status == InvalidValue || c.Status == AssumedValue && BrokerScope.refusal(setting) == "")
+	return c, known && (c.Status == Harmless || c.Status == InvalidValue || c.Status == AssumedValue && BrokerScope.rejectionMessage(setting) == "")
 }
 
-// librdkafkaUnmodelled are the settings of librdkafka that can change the results and have no alias in Kafka's own
-// clients. The defaults are those of librdkafka's CONFIGURATION.md.
+// librdkafkaUnmodelled returns the librdkafka settings that can change the results and have no
+// equivalent in Kafka's Java clients. The defaults come from librdkafka's CONFIGURATION.md.
 func librdkafkaUnmodelled() []CatalogGroup {
 	return []CatalogGroup{
 		{
@@ -145,11 +145,11 @@ func IsLibrdkafkaSetting(name string) bool {
 		topic.metadata.refresh.fast.cnt topic.metadata.refresh.sparse`), name)
 }
 
-// Recognizes reports whether a name is one that Kafka has in this place, 0 being any client, or
-// that is known to change nothing.
-func (p Scope) Recognizes(name string) bool {
-	if p == BrokerScope || p == TopicScope {
-		return p.Defines(name) || IsPluginSetting(name) || IsRemoved(name)
+// Recognizes reports whether Kafka defines a setting in this scope, or whether it is a known
+// plugin, librdkafka or removed setting. The zero Scope means any client.
+func (s Scope) Recognizes(name string) bool {
+	if s == BrokerScope || s == TopicScope {
+		return s.Defines(name) || IsPluginSetting(name) || IsRemoved(name)
 	}
 	return ProducerScope.Defines(name) || ConsumerScope.Defines(name) || IsPluginSetting(name) || IsLibrdkafkaSetting(name)
 }

@@ -14,59 +14,60 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// The defaults, limits and rules of franz-go are those of pkg/kgo/config.go
-// (defaultCfg, validate) of v1.22.2.
+// The defaults, limits and rules of franz-go in this file come from defaultCfg and validate in
+// pkg/kgo/config.go of v1.22.2.
 
-// FranzGoDefault is the default of a setting that kgo has otherwise, where it is a word.
+// FranzGoDefault returns franz-go's default for a string setting if it differs from the Java
+// client's, and "" otherwise.
 func FranzGoDefault(name string) string {
 	return map[string]string{"compression.type": "snappy", "auto.offset.reset": "earliest"}[name]
 }
 
-// franzGoBackoffMax is the cap of kgo's default back-off, which its sinks, its
-// metadata loop and its connections share.
+// franzGoBackoffMax is the cap of franz-go's default backoff, which applies to producing, metadata
+// refreshes and reconnects.
 const franzGoBackoffMax = 5 * time.Second
 
-// franzGoOverhead is kgo's RequestTimeoutOverhead: how long it waits for an
-// answer beyond the time that the request itself grants the broker.
-const franzGoOverhead = 10 * time.Second
+// franzGoRequestOverhead is franz-go's RequestTimeoutOverhead: how long the client waits for a
+// response beyond the timeout in the request itself.
+const franzGoRequestOverhead = 10 * time.Second
 
-// franzGoDial is kgo's DialTimeout, each time the same.
-const franzGoDial = 10 * time.Second
+// franzGoDialTimeout is franz-go's DialTimeout, which is the same for every attempt.
+const franzGoDialTimeout = 10 * time.Second
 
-// byFranzGo gives a producer what kgo has otherwise than Kafka's own client.
-func (c *ProducerConfig) byFranzGo() {
+// applyFranzGoDefaults sets the producer defaults in which franz-go differs from the Java client.
+func (c *ProducerConfig) applyFranzGoDefaults() {
 	c.Linger, c.BatchSize, c.MaxRequestSize = 10*time.Millisecond, 1000012, 100*unit.MiB
 	c.BufferMemory, c.BufferRecords, c.MaxBlock = quantity.Unbounded, 50000, quantity.Forever
 	c.DeliveryTimeout, c.Retries = quantity.Forever, quantity.Unbounded
-	c.RequestTimeout, c.RequestOverhead = 10*time.Second, franzGoOverhead
+	c.RequestTimeout, c.RequestOverhead = 10*time.Second, franzGoRequestOverhead
 	c.RetryBackoff, c.RetryBackoffMax = 250*time.Millisecond, franzGoBackoffMax
 	c.ReconnectBackoff, c.ReconnectBackoffMax = c.RetryBackoff, c.RetryBackoffMax
 	c.MetadataMinAge = 5 * time.Second
 	c.CompressionRatio = compressionRatio(FranzGoDefault("compression.type"))
-	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDial, franzGoDial
+	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDialTimeout, franzGoDialTimeout
 	c.TransactionTimeout = 40 * time.Second
 }
 
-// byFranzGo does the same for a consumer.
-func (c *ConsumerConfig) byFranzGo() {
+// applyFranzGoDefaults sets the consumer defaults in which franz-go differs from the Java client.
+func (c *ConsumerConfig) applyFranzGoDefaults() {
 	c.MaxPollInterval, c.RebalanceTimeout, c.MaxPollRecords = quantity.Forever, time.Minute, quantity.Unbounded
-	c.FetchMaxWait, c.RequestTimeout = 5*time.Second, franzGoOverhead
+	c.FetchMaxWait, c.RequestTimeout = 5*time.Second, franzGoRequestOverhead
 	c.ResetEarliest, c.ResetRewind = true, time.Minute
 	c.RetryBackoff, c.RetryBackoffMax = 250*time.Millisecond, franzGoBackoffMax
 	c.MetadataMinAge = 5 * time.Second
-	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDial, franzGoDial
+	c.ConnectTimeout, c.ConnectTimeoutMax = franzGoDialTimeout, franzGoDialTimeout
 }
 
-// franzGoRules are the rules of a place for a franz-go client: refused where it has nothing equal, with kgo's narrower
-// range where it has one.
-func (p Scope) franzGoRules(rules []Rule) []Rule {
+// franzGoRules adapts a scope's rules to franz-go. It rejects the settings that franz-go lacks and
+// applies franz-go's narrower ranges.
+func (s Scope) franzGoRules(rules []Rule) []Rule {
 	for i, rule := range rules {
 		r, narrower := franzGoRanges()[rule.Name]
-		if words := p.FranzGoAlternative(rule.Name); words != "" {
-			rules[i].Set = func(string) error { return errors.New(words) }
+		if alternative := s.FranzGoAlternative(rule.Name); alternative != "" {
+			rules[i].Set = func(string) error { return errors.New(alternative) }
 		} else if narrower {
 			rules[i].Set = func(text string) error {
-				if _, err := parseWhole(text, r); err != nil {
+				if _, err := parseInteger(text, r); err != nil {
 					return fmt.Errorf("%w in franz-go", err)
 				}
 				return rule.Set(text)
@@ -76,20 +77,22 @@ func (p Scope) franzGoRules(rules []Rule) []Rule {
 	return rules
 }
 
-// franzGoRanges are what kgo takes of Kafka's settings for which Kafka takes more.
+// franzGoRanges returns the valid ranges of the settings for which franz-go is stricter than the
+// Java client.
 func franzGoRanges() map[string]IntRange {
 	return map[string]IntRange{
-		"auto.commit.interval.ms": fromInt(100),
+		"auto.commit.interval.ms": intAtLeast(100),
 		"batch.size":              {512, 1 << 30},
-		"fetch.max.wait.ms":       fromInt(10),
+		"fetch.max.wait.ms":       intAtLeast(10),
 		"linger.ms":               {0, time.Minute.Milliseconds()},
 		"metadata.max.age.ms":     {10, time.Hour.Milliseconds()},
-		"session.timeout.ms":      fromInt(100),
+		"session.timeout.ms":      intAtLeast(100),
 	}
 }
 
-// FranzGoAlternative says what to write instead of a setting that kgo has nothing equal for; "" for one that it has too.
-func (p Scope) FranzGoAlternative(name string) string {
+// FranzGoAlternative returns advice on what to use instead of a setting that franz-go lacks, or ""
+// if franz-go supports the setting.
+func (s Scope) FranzGoAlternative(name string) string {
 	switch name {
 	case "buffer.memory":
 		return "franz-go bounds its buffer by records first; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"
@@ -98,7 +101,7 @@ func (p Scope) FranzGoAlternative(name string) string {
 	case "delivery.timeout.ms":
 		return "franz-go has another setting for it; write client_options: {record_delivery_timeout: ...}"
 	case "request.timeout.ms":
-		if p == ConsumerScope {
+		if s == ConsumerScope {
 			return "franz-go waits 10 s beyond what a request grants the broker; remove it"
 		}
 		return "franz-go has another setting for it; write client_options: {produce_request_timeout: ...}"
@@ -118,7 +121,8 @@ func (p Scope) FranzGoAlternative(name string) string {
 	return ""
 }
 
-// applyOptions stores client_options through their rules.
+// applyOptions applies each entry of client_options through its rule and returns the problems
+// found.
 func applyOptions(client Client, options []Setting, rules []Rule) []diag.Problem {
 	var problems []diag.Problem
 	for i, s := range options {
@@ -127,13 +131,13 @@ func applyOptions(client Client, options []Setting, rules []Rule) []diag.Problem
 				"client_options are settings of franz-go, and the client is java; use config: with Kafka's names"))
 			return problems
 		}
-		if first, again := Find(options[:i], s.Name); again {
+		if first, isDuplicate := FindSetting(options[:i], s.Name); isDuplicate {
 			problems = append(problems, DuplicateProblem(first, s))
 			continue
 		}
 		rule, ok := FindRule(rules, s.Name)
 		if !ok {
-			problems = append(problems, NameProblem(s, "%s", unknownOption(s.Name, rules)))
+			problems = append(problems, NameProblem(s, "%s", unknownOptionMessage(s.Name, rules)))
 			continue
 		}
 		if err := rule.Set(s.Value); err != nil {
@@ -143,7 +147,7 @@ func applyOptions(client Client, options []Setting, rules []Rule) []diag.Problem
 	return problems
 }
 
-func unknownOption(name string, rules []Rule) string {
+func unknownOptionMessage(name string, rules []Rule) string {
 	var ignored ProducerConfig
 	if _, ok := FindRule(FranzGoProducerOptions(&ignored), name); ok {
 		return name + " is an option of producers, not of consumers; remove it"
@@ -158,16 +162,16 @@ func unknownOption(name string, rules []Rule) string {
 	return UnknownKeyMessage(fmt.Sprintf("option %q", name), name, names)
 }
 
-// FranzGoProducerOptions are kgo's own settings of a producer. retry_backoff is
-// the first back-off of kgo's default law: it doubles with each failure in a
-// row up to 5 s, give or take 20 %.
+// FranzGoProducerOptions returns the rules for the client_options of a franz-go producer.
+// retry_backoff is the initial backoff, which doubles with each consecutive failure up to 5 s, with
+// 20 % jitter.
 func FranzGoProducerOptions(c *ProducerConfig) []Rule {
 	return []Rule{
 		durationOption("metadata_min_age", 10*time.Millisecond, &c.MetadataMinAge),
 		durationOption("produce_request_timeout", 100*time.Millisecond, &c.RequestTimeout),
 		durationOption("record_delivery_timeout", time.Second, &c.DeliveryTimeout),
 		durationOption("retry_backoff", time.Millisecond, &c.RetryBackoff),
-		{Name: "max_buffered_records", Binding: BindInt(fromLong(1), &c.BufferRecords)},
+		{Name: "max_buffered_records", Binding: BindInt(longAtLeast(1), &c.BufferRecords)},
 		{Name: "max_buffered_bytes", Binding: Binding{Get: func() string { return strconv.FormatInt(c.BufferMemory, 10) }, Set: func(text string) error {
 			v, err := quantity.ParseSize(text)
 			if err == nil && v < 1 {
@@ -189,11 +193,11 @@ func FranzGoConsumerOptions(c *ConsumerConfig) []Rule {
 	}
 }
 
-// longestOption is as long as a timeout in a request can be: an int32 of
+// maxOptionDuration is the longest timeout that a Kafka request can carry: an int32 of
 // milliseconds, about 25 days.
-const longestOption = time.Duration(math.MaxInt32) * time.Millisecond
+const maxOptionDuration = time.Duration(math.MaxInt32) * time.Millisecond
 
-func orEndless(d time.Duration) string {
+func formatOptionDuration(d time.Duration) string {
 	if d == quantity.Forever {
 		return MaxLong
 	}
@@ -201,36 +205,37 @@ func orEndless(d time.Duration) string {
 }
 
 func durationOption(name string, least time.Duration, field *time.Duration) Rule {
-	return Rule{Name: name, Binding: Binding{Get: func() string { return orEndless(*field) }, Set: func(text string) error {
+	return Rule{Name: name, Binding: Binding{Get: func() string { return formatOptionDuration(*field) }, Set: func(text string) error {
 		v, err := quantity.ParseDuration(text)
 		if err != nil {
 			return err
 		}
-		if v < least || v > longestOption {
-			return fmt.Errorf("%v is out of range; it must be from %v to %v", v, least, longestOption)
+		if v < least || v > maxOptionDuration {
+			return fmt.Errorf("%v is out of range; it must be from %v to %v", v, least, maxOptionDuration)
 		}
 		*field = v
 		return nil
 	}}}
 }
 
-// settleFranzGoProducer makes what follows in kgo from the settings, and finds
-// the conflicts that kgo refuses.
-func settleFranzGoProducer(c *ProducerConfig, settings, options []Setting) []diag.Problem {
+// finalizeFranzGoProducer derives the values that franz-go computes from a producer's settings, and
+// returns the conflicts that franz-go would reject.
+func finalizeFranzGoProducer(c *ProducerConfig, settings, options []Setting) []diag.Problem {
 	var problems []diag.Problem
-	asked := Has(settings, "enable.idempotence")
-	if c.Acks != AcksAll && asked && c.Idempotence {
-		problems = append(problems, conflict(settings, []string{"acks"},
+	isExplicit := HasSetting(settings, "enable.idempotence")
+	if c.Acks != AcksAll && isExplicit && c.Idempotence {
+		problems = append(problems, conflictProblem(settings, []string{"acks"},
 			"acks must be all when enable.idempotence is true"))
 	}
-	// Other acks go with DisableIdempotentWrite, which a kgo program must ask for.
+	// Any acks other than all implies DisableIdempotentWrite, which a franz-go program must set
+	// explicitly.
 	c.Idempotence = c.Idempotence && c.Acks == AcksAll
 	const inFlight = "max.in.flight.requests.per.connection"
 	switch {
 	case c.Idempotence && c.MaxInFlight != 5:
-		problems = append(problems, conflict(settings, []string{inFlight},
+		problems = append(problems, conflictProblem(settings, []string{inFlight},
 			"%s is always 5 in an idempotent franz-go producer; remove it, or set enable.idempotence to false", inFlight))
-	case !c.Idempotence && !Has(settings, inFlight):
+	case !c.Idempotence && !HasSetting(settings, inFlight):
 		c.MaxInFlight = 1
 	}
 	c.ConnectTimeoutMax = c.ConnectTimeout
@@ -239,11 +244,12 @@ func settleFranzGoProducer(c *ProducerConfig, settings, options []Setting) []dia
 	return append(problems, metadataConflict(c.MetadataMinAge, c.MetadataMaxAge, settings, options)...)
 }
 
-// settleFranzGoConsumer does the same for a consumer.
-func settleFranzGoConsumer(c *ConsumerConfig, settings, options []Setting) []diag.Problem {
+// finalizeFranzGoConsumer derives the values that franz-go computes from a consumer's settings, and
+// returns the conflicts that franz-go would reject.
+func finalizeFranzGoConsumer(c *ConsumerConfig, settings, options []Setting) []diag.Problem {
 	var problems []diag.Problem
 	if c.HeartbeatInterval > c.SessionTimeout {
-		problems = append(problems, conflict(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
+		problems = append(problems, conflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
 			"heartbeat.interval.ms (%v) must be at most session.timeout.ms (%v)", c.HeartbeatInterval, c.SessionTimeout))
 	}
 	c.PartitionFetchMax = min(c.PartitionFetchMax, c.FetchMaxBytes)
@@ -253,20 +259,20 @@ func settleFranzGoConsumer(c *ConsumerConfig, settings, options []Setting) []dia
 	return append(problems, metadataConflict(c.MetadataMinAge, c.MetadataMaxAge, settings, options)...)
 }
 
-func metadataConflict(least, most time.Duration, settings, options []Setting) []diag.Problem {
-	if least <= most {
+func metadataConflict(minAge, maxAge time.Duration, settings, options []Setting) []diag.Problem {
+	if minAge <= maxAge {
 		return nil
 	}
-	const words = "metadata.max.age.ms (%v) must be at least metadata_min_age (%v)"
-	if Has(settings, "metadata.max.age.ms") {
-		return []diag.Problem{conflict(settings, []string{"metadata.max.age.ms"}, words, most, least)}
+	const format = "metadata.max.age.ms (%v) must be at least metadata_min_age (%v)"
+	if HasSetting(settings, "metadata.max.age.ms") {
+		return []diag.Problem{conflictProblem(settings, []string{"metadata.max.age.ms"}, format, maxAge, minAge)}
 	}
-	return []diag.Problem{conflict(options, []string{"metadata_min_age"}, words, most, least)}
+	return []diag.Problem{conflictProblem(options, []string{"metadata_min_age"}, format, maxAge, minAge)}
 }
 
-// FranzGoSupports leaves out what the client has nothing equal for.
-func (p Scope) FranzGoSupports(rules []Rule) []Rule {
+// FilterFranzGoRules removes the rules for settings that franz-go lacks.
+func (s Scope) FilterFranzGoRules(rules []Rule) []Rule {
 	return slices.DeleteFunc(rules, func(r Rule) bool {
-		return p.FranzGoAlternative(r.Name) != "" || strings.HasPrefix(r.Name, "internal.")
+		return s.FranzGoAlternative(r.Name) != "" || strings.HasPrefix(r.Name, "internal.")
 	})
 }

@@ -2,13 +2,14 @@ package kafkaconfig
 
 import "slices"
 
-// HarmlessGroups are the settings that do not affect the results, with the reason. Their values are still checked
-// against the types and ranges in the ConfigDefs of Kafka 4.3.1; CatalogGroup explains the notation.
+// HarmlessGroups returns the settings that do not affect the results, grouped by reason. Their
+// values are still checked against the types and ranges in the ConfigDefs of Kafka 4.3.1.
+// CatalogGroup explains the notation.
 func HarmlessGroups() []CatalogGroup {
-	return slices.Concat(harmlessSecurity(), harmlessSurroundings(), harmlessUnusedFeatures(), harmlessDetails())
+	return slices.Concat(harmlessSecurity(), harmlessEnvironment(), harmlessUnusedFeatures(), harmlessHousekeeping())
 }
 
-// harmlessSecurity covers authentication and authorization.
+// harmlessSecurity returns the harmless settings for authentication and authorization.
 func harmlessSecurity() []CatalogGroup {
 	return []CatalogGroup{
 		{
@@ -50,8 +51,9 @@ func harmlessSecurity() []CatalogGroup {
 	}
 }
 
-// harmlessSurroundings covers names, monitoring, administration and what the scenario defines itself.
-func harmlessSurroundings() []CatalogGroup {
+// harmlessEnvironment returns the harmless settings for names, monitoring, administration and
+// whatever the scenario defines itself.
+func harmlessEnvironment() []CatalogGroup {
 	return []CatalogGroup{
 		{
 			Reason: "Names, addresses and paths do not change timing or durability",
@@ -93,7 +95,8 @@ func harmlessSurroundings() []CatalogGroup {
 	}
 }
 
-// harmlessUnusedFeatures covers the options of features that another setting enables.
+// harmlessUnusedFeatures returns the settings that are harmless because they apply only to features
+// that another setting enables.
 func harmlessUnusedFeatures() []CatalogGroup {
 	return []CatalogGroup{
 		{
@@ -167,8 +170,9 @@ func harmlessUnusedFeatures() []CatalogGroup {
 	}
 }
 
-// harmlessDetails covers housekeeping and limits that no simulated client reaches.
-func harmlessDetails() []CatalogGroup {
+// harmlessHousekeeping returns the harmless settings for housekeeping and for limits that no
+// simulated client reaches.
+func harmlessHousekeeping() []CatalogGroup {
 	return []CatalogGroup{
 		{
 			Reason: "It changes only when a broker frees memory that it no longer needs",

@@ -13,8 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// config makes settings of "name: value" lines, one file line each from line 1.
-func config(lines ...string) []Setting {
+// makeSettings builds settings from "name: value" strings, with line numbers starting at 1.
+func makeSettings(lines ...string) []Setting {
 	settings := make([]Setting, len(lines))
 	for i, line := range lines {
 		name, value, _ := strings.Cut(line, ": ")
@@ -23,8 +23,9 @@ func config(lines ...string) []Setting {
 	return settings
 }
 
-// only checks that there is one problem and that it reads like this.
-func only(t *testing.T, problems []diag.Problem, want string) {
+// checkOnlyProblem checks that there is exactly one problem with the message want, or none if want
+// is empty.
+func checkOnlyProblem(t *testing.T, problems []diag.Problem, want string) {
 	t.Helper()
 	switch {
 	case want == "" && len(problems) > 0:
@@ -36,14 +37,14 @@ func only(t *testing.T, problems []diag.Problem, want string) {
 	}
 }
 
-// TestDefaultsAreKafkas: the settings that the model uses are Kafka's, and writing out the defaults that people read of
-// changes nothing.
-func TestDefaultsAreKafkas(t *testing.T) {
-	for _, place := range []Scope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
+// Every modelled setting must exist in Kafka, and setting it to its documented default must change
+// nothing.
+func TestExplicitDefaultsEqualImplicitDefaults(t *testing.T) {
+	for _, scope := range []Scope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
 		var written []Setting
-		for _, rule := range place.Table().Rules() {
-			if !place.Defines(rule.Name) && !isQuota(rule.Name) {
-				t.Errorf("%s is not among Kafka's %s settings", rule.Name, place)
+		for _, rule := range scope.Table().Rules() {
+			if !scope.Defines(rule.Name) && !isQuotaSetting(rule.Name) {
+				t.Errorf("%s is not among Kafka's %s settings", rule.Name, scope)
 			}
 			if rule.Default != "" {
 				written = append(written, Setting{Name: rule.Name, Value: rule.Default})
@@ -51,9 +52,9 @@ func TestDefaultsAreKafkas(t *testing.T) {
 		}
 		var got, want any
 		var problems []diag.Problem
-		switch place {
+		switch scope {
 		case BrokerScope:
-			written = append(written, config("log.retention.hours: 168", "log.retention.bytes: -1", "log.segment.bytes: 1073741824",
+			written = append(written, makeSettings("log.retention.hours: 168", "log.retention.bytes: -1", "log.segment.bytes: 1073741824",
 				"log.roll.hours: 168", "message.max.bytes: 1048588")...)
 			got, problems = DecodeBrokerConfig(written)
 			want = DefaultBrokerConfig()
@@ -70,15 +71,15 @@ func TestDefaultsAreKafkas(t *testing.T) {
 			got, problems = DecodeConsumerConfig(Java, Eager, written, nil)
 			want = DefaultConsumerConfig(Java, Eager)
 		}
-		only(t, problems, "")
+		checkOnlyProblem(t, problems, "")
 		if !reflect.DeepEqual(got, want) {
-			t.Errorf("%s defaults written out: %+v\nwant %+v", place, got, want)
+			t.Errorf("%s defaults written out: %+v\nwant %+v", scope, got, want)
 		}
 	}
 }
 
-// TestEveryFieldHasADefault: a field that no default fills is one that nobody
-// decoded. The zero ones are Kafka's.
+// A config field that no default sets is probably never decoded. The listed exceptions are zero by
+// default in Kafka.
 func TestEveryFieldHasADefault(t *testing.T) {
 	zero := map[string]bool{
 		"BrokerConfig.OffsetsUncleanElection": true, "TopicConfig.UncleanElection": true, "ProducerConfig.RequestOverhead": true,
@@ -99,9 +100,9 @@ func TestEveryFieldHasADefault(t *testing.T) {
 	}
 }
 
-func TestSettingsThatTheModelHasNoUseFor(t *testing.T) {
+func TestUnusedSettingsAreExplained(t *testing.T) {
 	for _, c := range []struct {
-		place   Scope
+		scope   Scope
 		setting string
 		want    string
 	}{
@@ -128,21 +129,21 @@ func TestSettingsThatTheModelHasNoUseFor(t *testing.T) {
 		{ConsumerScope, "check.crcs: false", "check.crcs is a Kafka setting that is not modelled; remove it"},
 		{ConsumerScope, "acks: all", "acks is a producer setting; it belongs in a producer's config"},
 	} {
-		problems := applySettings(c.place, config(c.setting), c.place.Table().Rules())
-		only(t, problems, c.want)
+		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Table().Rules())
+		checkOnlyProblem(t, problems, c.want)
 		if len(problems) == 1 && (problems[0].Line != 1 || problems[0].Column != 3) {
 			t.Errorf("%s: at %d:%d, want its name at 1:3", c.setting, problems[0].Line, problems[0].Column)
 		}
 	}
-	only(t, applySettings(ProducerScope, config("linger.ms: 5", "acks: 1", "linger.ms: 6"), ProducerScope.Table().Rules()),
+	checkOnlyProblem(t, applySettings(ProducerScope, makeSettings("linger.ms: 5", "acks: 1", "linger.ms: 6"), ProducerScope.Table().Rules()),
 		"linger.ms is given twice, first in line 1; keep one")
 }
 
-func TestValuesAreKafkas(t *testing.T) {
+func TestValuesAreValidatedAsInKafka(t *testing.T) {
 	for _, c := range []struct {
-		place   Scope
+		scope   Scope
 		setting string
-		want    string // "" is a good value
+		want    string // expected message; "" for a valid value
 	}{
 		{ProducerScope, "linger.ms: 5 ms", `linger.ms: "5 ms" is not a whole number; Kafka takes plain numbers without units here`},
 		{ProducerScope, "linger.ms: 0.5", `linger.ms: "0.5" is not a whole number; Kafka takes plain numbers without units here`},
@@ -177,38 +178,38 @@ func TestValuesAreKafkas(t *testing.T) {
 		{ConsumerScope, "auto.offset.reset: first", `auto.offset.reset: "first" is not a value of it; it must be one of earliest, latest, none, or by_duration: with a time, as in by_duration:PT1H`},
 		{ConsumerScope, "group.instance.id: ", "group.instance.id: it must not be empty; leave it out for dynamic members"},
 	} {
-		problems := applySettings(c.place, config(c.setting), c.place.Table().Rules())
-		only(t, problems, c.want)
+		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Table().Rules())
+		checkOnlyProblem(t, problems, c.want)
 		if name, _, _ := strings.Cut(c.setting, ":"); len(problems) == 1 && problems[0].Column != 5+len(name) {
 			t.Errorf("%s: at column %d, want its value", c.setting, problems[0].Column)
 		}
 	}
 }
 
-func TestMeaningOfValues(t *testing.T) {
-	broker, problems := DecodeBrokerConfig(config("min.insync.replicas: 2", "unclean.leader.election.enable: true", "log.flush.interval.messages: 7"))
-	only(t, problems, "")
+func TestValuesAreDecodedIntoConfigFields(t *testing.T) {
+	broker, problems := DecodeBrokerConfig(makeSettings("min.insync.replicas: 2", "unclean.leader.election.enable: true", "log.flush.interval.messages: 7"))
+	checkOnlyProblem(t, problems, "")
 	if broker.OffsetsMinInsyncReplicas != 2 || !broker.OffsetsUncleanElection || broker.OffsetsFlushMessages != 7 {
 		t.Error("__consumer_offsets does not take the cluster's min.insync.replicas, unclean election and flush interval")
 	}
-	broker, problems = DecodeBrokerConfig(config("log.flush.scheduler.interval.ms: 1000"))
-	only(t, problems, "")
-	if c := TopicDefaults(config("log.flush.scheduler.interval.ms: 1000")); c.FlushTime != time.Second || broker.OffsetsFlushTime != time.Second || broker.FlushCheckInterval != time.Second {
+	broker, problems = DecodeBrokerConfig(makeSettings("log.flush.scheduler.interval.ms: 1000"))
+	checkOnlyProblem(t, problems, "")
+	if c := TopicDefaults(makeSettings("log.flush.scheduler.interval.ms: 1000")); c.FlushTime != time.Second || broker.OffsetsFlushTime != time.Second || broker.FlushCheckInterval != time.Second {
 		t.Errorf("logs are not synced as often as the scheduler looks, where nothing else is said: %v, %v", c.FlushTime, broker.OffsetsFlushTime)
 	}
-	consumer, problems := DecodeConsumerConfig(Java, Eager, config("auto.offset.reset: by_duration:P1DT1M0.25S"), nil)
-	only(t, problems, "")
+	consumer, problems := DecodeConsumerConfig(Java, Eager, makeSettings("auto.offset.reset: by_duration:P1DT1M0.25S"), nil)
+	checkOnlyProblem(t, problems, "")
 	if want := 24*time.Hour + time.Minute + 250*time.Millisecond; consumer.ResetDuration != want || consumer.ResetEarliest {
 		t.Errorf("by_duration:P1DT1M0.25S: %v, want %v", consumer.ResetDuration, want)
 	}
-	topic, problems := DecodeTopicConfig(DefaultTopicConfig(), config("retention.ms: -1", "retention.bytes: -1", "flush.messages: 1"))
-	only(t, problems, "")
+	topic, problems := DecodeTopicConfig(DefaultTopicConfig(), makeSettings("retention.ms: -1", "retention.bytes: -1", "flush.messages: 1"))
+	checkOnlyProblem(t, problems, "")
 	if topic.RetentionTime != quantity.Forever || topic.RetentionBytes != quantity.Unbounded || topic.FlushMessages != 1 {
 		t.Errorf("topic: %+v", topic)
 	}
-	producer, problems := DecodeProducerConfig(Java, config("batch.size: 0", "partitioner.availability.timeout.ms: 100",
+	producer, problems := DecodeProducerConfig(Java, makeSettings("batch.size: 0", "partitioner.availability.timeout.ms: 100",
 		"linger.ms: 9223372036854775807", "delivery.timeout.ms: 2147483647", "request.timeout.ms: 0"), nil)
-	only(t, problems, "")
+	checkOnlyProblem(t, problems, "")
 	if producer.BatchSize != 1 || producer.AvailabilityTimeout != 100*time.Millisecond || producer.Linger != quantity.Forever {
 		t.Errorf("producer: %+v", producer)
 	}
@@ -216,30 +217,30 @@ func TestMeaningOfValues(t *testing.T) {
 		value string
 		want  Acks
 	}{{"0", AcksNone}, {"1", AcksLeader}, {"all", AcksAll}, {"-1", AcksAll}} {
-		got, _ := DecodeProducerConfig(Java, config("acks: "+c.value), nil)
+		got, _ := DecodeProducerConfig(Java, makeSettings("acks: "+c.value), nil)
 		if got.Acks != c.want || got.Idempotence != (c.want == AcksAll) {
 			t.Errorf("acks %s: %v with idempotence %v", c.value, got.Acks, got.Idempotence)
 		}
 	}
 }
 
-// TestTopicDefaults: of several units of a time the finest given one wins, in any
-// order (KafkaConfig.scala).
-func TestTopicDefaults(t *testing.T) {
+// If a time is set in several units, the finest unit takes precedence regardless of order
+// (KafkaConfig.scala).
+func TestTopicDefaultsFollowSynonymPrecedence(t *testing.T) {
 	const day = 24 * time.Hour
 	for _, c := range []struct {
 		settings []Setting
 		want     func(*TopicConfig)
 	}{
 		{nil, func(*TopicConfig) {}},
-		{config("log.retention.hours: 24"), func(c *TopicConfig) { c.RetentionTime = day }},
-		{config("log.retention.minutes: 3", "log.retention.hours: 24"), func(c *TopicConfig) { c.RetentionTime = 3 * time.Minute }},
-		{config("log.retention.hours: 24", "log.retention.ms: 5"), func(c *TopicConfig) { c.RetentionTime = 5 * time.Millisecond }},
-		{config("log.retention.ms: -1", "log.retention.minutes: 3"), func(c *TopicConfig) { c.RetentionTime = quantity.Forever }},
-		{config("log.roll.ms: 7", "log.roll.hours: 1"), func(c *TopicConfig) { c.SegmentTime = 7 * time.Millisecond }},
-		{config("log.flush.interval.messages: 1", "min.insync.replicas: 2"), func(c *TopicConfig) { c.FlushMessages, c.MinInsyncReplicas = 1, 2 }},
-		{config("log.segment.bytes: 2097152", "log.retention.bytes: 10"), func(c *TopicConfig) { c.SegmentBytes, c.RetentionBytes = 2*unit.MiB, 10 }},
-		{config("min.insync.replicas: x", "log.segment.bytes: 1"), func(*TopicConfig) {}},
+		{makeSettings("log.retention.hours: 24"), func(c *TopicConfig) { c.RetentionTime = day }},
+		{makeSettings("log.retention.minutes: 3", "log.retention.hours: 24"), func(c *TopicConfig) { c.RetentionTime = 3 * time.Minute }},
+		{makeSettings("log.retention.hours: 24", "log.retention.ms: 5"), func(c *TopicConfig) { c.RetentionTime = 5 * time.Millisecond }},
+		{makeSettings("log.retention.ms: -1", "log.retention.minutes: 3"), func(c *TopicConfig) { c.RetentionTime = quantity.Forever }},
+		{makeSettings("log.roll.ms: 7", "log.roll.hours: 1"), func(c *TopicConfig) { c.SegmentTime = 7 * time.Millisecond }},
+		{makeSettings("log.flush.interval.messages: 1", "min.insync.replicas: 2"), func(c *TopicConfig) { c.FlushMessages, c.MinInsyncReplicas = 1, 2 }},
+		{makeSettings("log.segment.bytes: 2097152", "log.retention.bytes: 10"), func(c *TopicConfig) { c.SegmentBytes, c.RetentionBytes = 2*unit.MiB, 10 }},
+		{makeSettings("min.insync.replicas: x", "log.segment.bytes: 1"), func(*TopicConfig) {}},
 	} {
 		want := DefaultTopicConfig()
 		c.want(&want)
@@ -249,90 +250,91 @@ func TestTopicDefaults(t *testing.T) {
 	}
 }
 
-func TestConflictsOfABroker(t *testing.T) {
+func TestConflictingBrokerSettingsAreRejected(t *testing.T) {
 	for _, c := range []struct {
 		settings []Setting
 		want     string
 	}{
-		{config("replica.socket.timeout.ms: 400"), "replica.socket.timeout.ms (400ms) must be at least replica.fetch.wait.max.ms (500ms)"},
-		{config("replica.lag.time.max.ms: 400"), "replica.lag.time.max.ms (400ms) must be at least replica.fetch.wait.max.ms (500ms)"},
-		{config("replica.lag.time.max.ms: 400", "replica.fetch.wait.max.ms: 300"), ""},
-		{config("group.consumer.session.timeout.ms: 10000"), "group.consumer.session.timeout.ms (10s) is outside group.consumer.min.session.timeout.ms (45s) … group.consumer.max.session.timeout.ms (1m0s), and no broker starts with that"},
-		{config("group.consumer.min.session.timeout.ms: 4000", "group.consumer.session.timeout.ms: 5000"), "group.consumer.heartbeat.interval.ms (5s) must be less than group.consumer.session.timeout.ms (5s)"},
-		{config("group.min.session.timeout.ms: 2000000"), "group.max.session.timeout.ms (30m0s) must be at least group.min.session.timeout.ms (33m20s)"},
-		{config("broker.session.timeout.ms: 1500"), "broker.session.timeout.ms (1.5 s) is shorter than the heartbeat interval (2 s): brokers are fenced all the time; let a session be several heartbeats long"},
-		{config("broker.heartbeat.interval.ms: 10000"), "broker.session.timeout.ms (9 s) is shorter than the heartbeat interval (10 s): brokers are fenced all the time; let a session be several heartbeats long"},
-		{config("broker.session.timeout.ms: 2000"), ""},
+		{makeSettings("replica.socket.timeout.ms: 400"), "replica.socket.timeout.ms (400ms) must be at least replica.fetch.wait.max.ms (500ms)"},
+		{makeSettings("replica.lag.time.max.ms: 400"), "replica.lag.time.max.ms (400ms) must be at least replica.fetch.wait.max.ms (500ms)"},
+		{makeSettings("replica.lag.time.max.ms: 400", "replica.fetch.wait.max.ms: 300"), ""},
+		{makeSettings("group.consumer.session.timeout.ms: 10000"), "group.consumer.session.timeout.ms (10s) is outside group.consumer.min.session.timeout.ms (45s) … group.consumer.max.session.timeout.ms (1m0s), and no broker starts with that"},
+		{makeSettings("group.consumer.min.session.timeout.ms: 4000", "group.consumer.session.timeout.ms: 5000"), "group.consumer.heartbeat.interval.ms (5s) must be less than group.consumer.session.timeout.ms (5s)"},
+		{makeSettings("group.min.session.timeout.ms: 2000000"), "group.max.session.timeout.ms (30m0s) must be at least group.min.session.timeout.ms (33m20s)"},
+		{makeSettings("broker.session.timeout.ms: 1500"), "broker.session.timeout.ms (1.5 s) is shorter than the heartbeat interval (2 s): brokers are fenced all the time; let a session be several heartbeats long"},
+		{makeSettings("broker.heartbeat.interval.ms: 10000"), "broker.session.timeout.ms (9 s) is shorter than the heartbeat interval (10 s): brokers are fenced all the time; let a session be several heartbeats long"},
+		{makeSettings("broker.session.timeout.ms: 2000"), ""},
 	} {
 		_, problems := DecodeBrokerConfig(c.settings)
-		only(t, problems, c.want)
+		checkOnlyProblem(t, problems, c.want)
 	}
 }
 
-func TestConflictsOfAJavaProducer(t *testing.T) {
+func TestConflictingJavaProducerSettingsAreRejected(t *testing.T) {
 	for _, c := range []struct {
 		settings []Setting
 		want     string
 	}{
-		{config("acks: 1"), ""},
-		{config("acks: 1", "enable.idempotence: true"), "acks must be all when enable.idempotence is true"},
-		{config("transactional.id: a"), ""},
-		{config("transactional.id: a", "acks: 1"), "a producer with a transactional.id must be idempotent; leave acks at all and enable.idempotence at true"},
-		{config("retries: 0"), ""},
-		{config("retries: 0", "enable.idempotence: true"), "retries must not be 0 when enable.idempotence is true"},
-		{config("max.in.flight.requests.per.connection: 6"), "max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; lower it, or set enable.idempotence to false"},
-		// ProducerConfig.java looks at the requests in flight before idempotence goes off.
-		{config("max.in.flight.requests.per.connection: 6", "acks: 1"), "max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; lower it, or set enable.idempotence to false"},
-		{config("max.in.flight.requests.per.connection: 6", "enable.idempotence: false"), ""},
-		{config("delivery.timeout.ms: 30004"), "delivery.timeout.ms (30.004s) must be at least linger.ms (5ms) + request.timeout.ms (30s)"},
-		{config("delivery.timeout.ms: 30005"), ""},
-		{config("request.timeout.ms: 200000"), ""},
-		{config("buffer.memory: 16000"), "buffer.memory (16000) must be at least batch.size (16384), or the producer could send nothing"},
+		{makeSettings("acks: 1"), ""},
+		{makeSettings("acks: 1", "enable.idempotence: true"), "acks must be all when enable.idempotence is true"},
+		{makeSettings("transactional.id: a"), ""},
+		{makeSettings("transactional.id: a", "acks: 1"), "a producer with a transactional.id must be idempotent; leave acks at all and enable.idempotence at true"},
+		{makeSettings("retries: 0"), ""},
+		{makeSettings("retries: 0", "enable.idempotence: true"), "retries must not be 0 when enable.idempotence is true"},
+		{makeSettings("max.in.flight.requests.per.connection: 6"), "max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; lower it, or set enable.idempotence to false"},
+		// ProducerConfig.java checks the number of in-flight requests before it disables
+		// idempotence.
+		{makeSettings("max.in.flight.requests.per.connection: 6", "acks: 1"), "max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; lower it, or set enable.idempotence to false"},
+		{makeSettings("max.in.flight.requests.per.connection: 6", "enable.idempotence: false"), ""},
+		{makeSettings("delivery.timeout.ms: 30004"), "delivery.timeout.ms (30.004s) must be at least linger.ms (5ms) + request.timeout.ms (30s)"},
+		{makeSettings("delivery.timeout.ms: 30005"), ""},
+		{makeSettings("request.timeout.ms: 200000"), ""},
+		{makeSettings("buffer.memory: 16000"), "buffer.memory (16000) must be at least batch.size (16384), or the producer could send nothing"},
 	} {
 		_, problems := DecodeProducerConfig(Java, c.settings, nil)
-		only(t, problems, c.want)
+		checkOnlyProblem(t, problems, c.want)
 	}
-	c, _ := DecodeProducerConfig(Java, config("request.timeout.ms: 200000"), nil)
+	c, _ := DecodeProducerConfig(Java, makeSettings("request.timeout.ms: 200000"), nil)
 	if want := 200*time.Second + 5*time.Millisecond; c.DeliveryTimeout != want {
 		t.Errorf("a default delivery timeout below linger + request timeout: %v, want %v", c.DeliveryTimeout, want)
 	}
-	c, _ = DecodeProducerConfig(Java, config("reconnect.backoff.ms: 2000", "retry.backoff.ms: 5000"), nil)
+	c, _ = DecodeProducerConfig(Java, makeSettings("reconnect.backoff.ms: 2000", "retry.backoff.ms: 5000"), nil)
 	if c.ReconnectBackoffMax != 2*time.Second || c.RetryBackoff != time.Second || c.MetadataMinAge != time.Second {
 		t.Errorf("back-offs: %+v", c)
 	}
-	_, problems := DecodeProducerConfig(Java, nil, config("retry_backoff: 1 s", "metadata_min_age: 1 s"))
-	only(t, problems, "client_options are settings of franz-go, and the client is java; use config: with Kafka's names")
+	_, problems := DecodeProducerConfig(Java, nil, makeSettings("retry_backoff: 1 s", "metadata_min_age: 1 s"))
+	checkOnlyProblem(t, problems, "client_options are settings of franz-go, and the client is java; use config: with Kafka's names")
 }
 
-func TestFranzGoProducer(t *testing.T) {
+func TestDecodeFranzGoProducerConfig(t *testing.T) {
 	for _, c := range []struct {
 		settings, options []Setting
 		want              string
 	}{
-		{config("acks: 1", "linger.ms: 1", "batch.size: 65536", "compression.type: none", "metadata.max.age.ms: 1000"), config("metadata_min_age: 100 ms"), ""},
-		{config("acks: 1", "enable.idempotence: true"), nil, "acks must be all when enable.idempotence is true"},
-		{config("buffer.memory: 1"), nil, "buffer.memory: franz-go bounds its buffer by records first; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"},
-		{config("max.block.ms: 1"), nil, "max.block.ms: franz-go blocks without limit when its buffer is full; remove it, or use client_options: {record_delivery_timeout: ...}"},
-		{config("delivery.timeout.ms: 1"), nil, "delivery.timeout.ms: franz-go has another setting for it; write client_options: {record_delivery_timeout: ...}"},
-		{config("request.timeout.ms: 1"), nil, "request.timeout.ms: franz-go has another setting for it; write client_options: {produce_request_timeout: ...}"},
-		{config("retry.backoff.ms: 1"), nil, "retry.backoff.ms: franz-go has one back-off for all; use client_options: {retry_backoff: ...}"},
-		{config("batch.size: 511"), nil, "batch.size: 511 is out of range; it must be from 512 to 1073741824 in franz-go"},
-		{config("linger.ms: 60001"), nil, "linger.ms: 60001 is out of range; it must be from 0 to 60000 in franz-go"},
-		{config("max.in.flight.requests.per.connection: 2"), nil, "max.in.flight.requests.per.connection is always 5 in an idempotent franz-go producer; remove it, or set enable.idempotence to false"},
-		{config("max.in.flight.requests.per.connection: 2", "acks: 1"), nil, ""},
-		{nil, config("metadata_min_age: 9 ms"), "metadata_min_age: 9ms is out of range; it must be from 10ms to 596h31m23.647s"},
-		{nil, config("metadata_min_age: 10 min"), "metadata.max.age.ms (5m0s) must be at least metadata_min_age (10m0s)"},
-		{nil, config("max_buffered_records: 0"), "max_buffered_records: 0 is out of range; it must be at least 1"},
-		{nil, config("max_buffered_byte: 1 MiB"), `unknown option "max_buffered_byte"; the nearest known is max_buffered_bytes`},
-		{nil, config("linger.ms: 1"), "linger.ms is a Kafka setting; it belongs in config:"},
-		{nil, config("retry_backoff: 1 s", "retry_backoff: 2 s"), "retry_backoff is given twice, first in line 1; keep one"},
+		{makeSettings("acks: 1", "linger.ms: 1", "batch.size: 65536", "compression.type: none", "metadata.max.age.ms: 1000"), makeSettings("metadata_min_age: 100 ms"), ""},
+		{makeSettings("acks: 1", "enable.idempotence: true"), nil, "acks must be all when enable.idempotence is true"},
+		{makeSettings("buffer.memory: 1"), nil, "buffer.memory: franz-go bounds its buffer by records first; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"},
+		{makeSettings("max.block.ms: 1"), nil, "max.block.ms: franz-go blocks without limit when its buffer is full; remove it, or use client_options: {record_delivery_timeout: ...}"},
+		{makeSettings("delivery.timeout.ms: 1"), nil, "delivery.timeout.ms: franz-go has another setting for it; write client_options: {record_delivery_timeout: ...}"},
+		{makeSettings("request.timeout.ms: 1"), nil, "request.timeout.ms: franz-go has another setting for it; write client_options: {produce_request_timeout: ...}"},
+		{makeSettings("retry.backoff.ms: 1"), nil, "retry.backoff.ms: franz-go has one back-off for all; use client_options: {retry_backoff: ...}"},
+		{makeSettings("batch.size: 511"), nil, "batch.size: 511 is out of range; it must be from 512 to 1073741824 in franz-go"},
+		{makeSettings("linger.ms: 60001"), nil, "linger.ms: 60001 is out of range; it must be from 0 to 60000 in franz-go"},
+		{makeSettings("max.in.flight.requests.per.connection: 2"), nil, "max.in.flight.requests.per.connection is always 5 in an idempotent franz-go producer; remove it, or set enable.idempotence to false"},
+		{makeSettings("max.in.flight.requests.per.connection: 2", "acks: 1"), nil, ""},
+		{nil, makeSettings("metadata_min_age: 9 ms"), "metadata_min_age: 9ms is out of range; it must be from 10ms to 596h31m23.647s"},
+		{nil, makeSettings("metadata_min_age: 10 min"), "metadata.max.age.ms (5m0s) must be at least metadata_min_age (10m0s)"},
+		{nil, makeSettings("max_buffered_records: 0"), "max_buffered_records: 0 is out of range; it must be at least 1"},
+		{nil, makeSettings("max_buffered_byte: 1 MiB"), `unknown option "max_buffered_byte"; the nearest known is max_buffered_bytes`},
+		{nil, makeSettings("linger.ms: 1"), "linger.ms is a Kafka setting; it belongs in config:"},
+		{nil, makeSettings("retry_backoff: 1 s", "retry_backoff: 2 s"), "retry_backoff is given twice, first in line 1; keep one"},
 	} {
 		_, problems := DecodeProducerConfig(FranzGo, c.settings, c.options)
-		only(t, problems, c.want)
+		checkOnlyProblem(t, problems, c.want)
 	}
-	c, problems := DecodeProducerConfig(FranzGo, config("acks: 0"), config("produce_request_timeout: 30 s",
+	c, problems := DecodeProducerConfig(FranzGo, makeSettings("acks: 0"), makeSettings("produce_request_timeout: 30 s",
 		"record_delivery_timeout: 2 min", "retry_backoff: 10 s", "max_buffered_records: 7", "max_buffered_bytes: 1 MiB"))
-	only(t, problems, "")
+	checkOnlyProblem(t, problems, "")
 	want := DefaultProducerConfig(FranzGo)
 	want.Acks, want.Idempotence, want.MaxInFlight = AcksNone, false, 1
 	want.RequestTimeout, want.DeliveryTimeout, want.BufferRecords, want.BufferMemory = 30*time.Second, 2*time.Minute, 7, int64(unit.MiB)
@@ -342,42 +344,42 @@ func TestFranzGoProducer(t *testing.T) {
 	}
 }
 
-func TestConsumers(t *testing.T) {
+func TestDecodeConsumerConfig(t *testing.T) {
 	for _, c := range []struct {
 		client            Client
 		protocol          Protocol
 		settings, options []Setting
 		want              string
 	}{
-		{Java, Eager, config("session.timeout.ms: 10000"), nil, ""},
-		{Java, Eager, config("session.timeout.ms: 3000"), nil, "heartbeat.interval.ms (3s) must be less than session.timeout.ms (3s)"},
-		{FranzGo, Cooperative, config("session.timeout.ms: 3000"), nil, ""},
-		{FranzGo, Cooperative, config("heartbeat.interval.ms: 50000"), nil, "heartbeat.interval.ms (50s) must be at most session.timeout.ms (45s)"},
-		{Java, ConsumerProtocol, config("session.timeout.ms: 10000"), nil, "session.timeout.ms cannot be set in the consumer protocol, where the broker decides it; remove it"},
-		{Java, ConsumerProtocol, config("partition.assignment.strategy: x"), nil, "partition.assignment.strategy cannot be set in the consumer protocol, where the broker decides it; remove it"},
-		{Java, ConsumerProtocol, config("group.remote.assignor: sticky"), nil, `group.remote.assignor: "sticky" is not an assignor of brokers; use uniform or range`},
-		{Java, Cooperative, config("group.remote.assignor: range"), nil, "group.remote.assignor: it belongs to the consumer protocol; write protocol: consumer, or partition.assignment.strategy"},
-		{FranzGo, Eager, config("max.poll.interval.ms: 1"), nil, "max.poll.interval.ms: franz-go has no poll interval: its heartbeats go on however long processing takes; remove it"},
-		{FranzGo, Eager, config("fetch.max.wait.ms: 9"), nil, "fetch.max.wait.ms: 9 is out of range; it must be from 10 to 2147483647 in franz-go"},
-		{FranzGo, Eager, nil, config("max_buffered_records: 5"), "max_buffered_records is an option of producers, not of consumers; remove it"},
-		{FranzGo, Eager, nil, config("metadata_min_age: 10 min"), "metadata.max.age.ms (5m0s) must be at least metadata_min_age (10m0s)"},
-		{Java, Eager, config("partition.assignment.strategy: cooperative-sticky"), nil, "partition.assignment.strategy: cooperative-sticky makes the group cooperative, and its protocol is eager; write range, roundrobin or sticky, or protocol: cooperative"},
-		{Java, Cooperative, config("partition.assignment.strategy: range, cooperative-sticky"), nil, "partition.assignment.strategy: range, cooperative-sticky makes the group eager, and its protocol is cooperative; write cooperative-sticky alone, or protocol: eager"},
-		{Java, Eager, config("partition.assignment.strategy: roundrobin"), nil, ""},
-		{Java, Eager, config("partition.assignment.strategy: com.acme.Mine"), nil, `partition.assignment.strategy: "com.acme.Mine" is not an assignor; use range, roundrobin, sticky or cooperative-sticky`},
+		{Java, Eager, makeSettings("session.timeout.ms: 10000"), nil, ""},
+		{Java, Eager, makeSettings("session.timeout.ms: 3000"), nil, "heartbeat.interval.ms (3s) must be less than session.timeout.ms (3s)"},
+		{FranzGo, Cooperative, makeSettings("session.timeout.ms: 3000"), nil, ""},
+		{FranzGo, Cooperative, makeSettings("heartbeat.interval.ms: 50000"), nil, "heartbeat.interval.ms (50s) must be at most session.timeout.ms (45s)"},
+		{Java, ConsumerProtocol, makeSettings("session.timeout.ms: 10000"), nil, "session.timeout.ms cannot be set in the consumer protocol, where the broker decides it; remove it"},
+		{Java, ConsumerProtocol, makeSettings("partition.assignment.strategy: x"), nil, "partition.assignment.strategy cannot be set in the consumer protocol, where the broker decides it; remove it"},
+		{Java, ConsumerProtocol, makeSettings("group.remote.assignor: sticky"), nil, `group.remote.assignor: "sticky" is not an assignor of brokers; use uniform or range`},
+		{Java, Cooperative, makeSettings("group.remote.assignor: range"), nil, "group.remote.assignor: it belongs to the consumer protocol; write protocol: consumer, or partition.assignment.strategy"},
+		{FranzGo, Eager, makeSettings("max.poll.interval.ms: 1"), nil, "max.poll.interval.ms: franz-go has no poll interval: its heartbeats go on however long processing takes; remove it"},
+		{FranzGo, Eager, makeSettings("fetch.max.wait.ms: 9"), nil, "fetch.max.wait.ms: 9 is out of range; it must be from 10 to 2147483647 in franz-go"},
+		{FranzGo, Eager, nil, makeSettings("max_buffered_records: 5"), "max_buffered_records is an option of producers, not of consumers; remove it"},
+		{FranzGo, Eager, nil, makeSettings("metadata_min_age: 10 min"), "metadata.max.age.ms (5m0s) must be at least metadata_min_age (10m0s)"},
+		{Java, Eager, makeSettings("partition.assignment.strategy: cooperative-sticky"), nil, "partition.assignment.strategy: cooperative-sticky makes the group cooperative, and its protocol is eager; write range, roundrobin or sticky, or protocol: cooperative"},
+		{Java, Cooperative, makeSettings("partition.assignment.strategy: range, cooperative-sticky"), nil, "partition.assignment.strategy: range, cooperative-sticky makes the group eager, and its protocol is cooperative; write cooperative-sticky alone, or protocol: eager"},
+		{Java, Eager, makeSettings("partition.assignment.strategy: roundrobin"), nil, ""},
+		{Java, Eager, makeSettings("partition.assignment.strategy: com.acme.Mine"), nil, `partition.assignment.strategy: "com.acme.Mine" is not an assignor; use range, roundrobin, sticky or cooperative-sticky`},
 	} {
 		_, problems := DecodeConsumerConfig(c.client, c.protocol, c.settings, c.options)
-		only(t, problems, c.want)
+		checkOnlyProblem(t, problems, c.want)
 	}
-	c, problems := DecodeConsumerConfig(Java, Eager, config("max.poll.interval.ms: 60000", "auto.offset.reset: none",
+	c, problems := DecodeConsumerConfig(Java, Eager, makeSettings("max.poll.interval.ms: 60000", "auto.offset.reset: none",
 		"group.instance.id: a", "partition.assignment.strategy: org.apache.kafka.clients.consumer.StickyAssignor"), nil)
-	only(t, problems, "")
+	checkOnlyProblem(t, problems, "")
 	if c.RebalanceTimeout != time.Minute || !c.ResetNone || c.ResetEarliest || !c.StaticMembership || c.Assignor != StickyAssignor {
 		t.Errorf("java: %+v", c)
 	}
-	c, problems = DecodeConsumerConfig(FranzGo, Cooperative, config("auto.offset.reset: latest", "max.poll.records: 9", "fetch.max.bytes: 1000"),
-		config("metadata_min_age: 100 ms", "retry_backoff: 100 ms"))
-	only(t, problems, "")
+	c, problems = DecodeConsumerConfig(FranzGo, Cooperative, makeSettings("auto.offset.reset: latest", "max.poll.records: 9", "fetch.max.bytes: 1000"),
+		makeSettings("metadata_min_age: 100 ms", "retry_backoff: 100 ms"))
+	checkOnlyProblem(t, problems, "")
 	if c.ResetEarliest || c.MaxPollRecords != 9 || c.PartitionFetchMax != 1000 || c.MetadataMinAge != 100*time.Millisecond ||
 		c.RetryBackoff != 100*time.Millisecond || c.RetryBackoffMax != 5*time.Second || c.RebalanceTimeout != time.Minute {
 		t.Errorf("franz-go: %+v", c)
@@ -387,20 +389,20 @@ func TestConsumers(t *testing.T) {
 	}
 }
 
-func TestSessionTimeoutsOfACluster(t *testing.T) {
+func TestSessionTimeoutMustBeWithinBrokerLimits(t *testing.T) {
 	broker := DefaultBrokerConfig()
 	for _, c := range []struct {
-		protocol Protocol
-		session  time.Duration
-		settings []Setting
-		want     string
+		protocol       Protocol
+		sessionTimeout time.Duration
+		settings       []Setting
+		want           string
 	}{
-		{Eager, 6 * time.Second, config("session.timeout.ms: 6000"), ""},
-		{Eager, 5 * time.Second, config("session.timeout.ms: 5000"), "session.timeout.ms (5s) is outside the cluster's group.min.session.timeout.ms (6s) … group.max.session.timeout.ms (30m0s)"},
+		{Eager, 6 * time.Second, makeSettings("session.timeout.ms: 6000"), ""},
+		{Eager, 5 * time.Second, makeSettings("session.timeout.ms: 5000"), "session.timeout.ms (5s) is outside the cluster's group.min.session.timeout.ms (6s) … group.max.session.timeout.ms (30m0s)"},
 		{Cooperative, 31 * time.Minute, nil, "session.timeout.ms (31m0s) is outside the cluster's group.min.session.timeout.ms (6s) … group.max.session.timeout.ms (30m0s)"},
 		{ConsumerProtocol, 5 * time.Second, nil, ""},
 	} {
-		only(t, CheckSessionTimeout(broker, c.protocol, ConsumerConfig{SessionTimeout: c.session}, c.settings), c.want)
+		checkOnlyProblem(t, CheckSessionTimeout(broker, c.protocol, ConsumerConfig{SessionTimeout: c.sessionTimeout}, c.settings), c.want)
 	}
 }
 
@@ -421,20 +423,20 @@ func TestApplyTopicSetting(t *testing.T) {
 	}
 }
 
-// TestDecodingNeverPanics tries settings in combinations that nobody thought of.
+// TestDecodingNeverPanics decodes random combinations of settings.
 func TestDecodingNeverPanics(t *testing.T) {
 	random := rng.New(1, "kafkaconfig", "combinations")
 	values := []string{"0", "1", "2", "100", "10000", "2147483647", "9223372036854775807", "-1", "true", "false", "all", "range", "none", ""}
 	options := []string{"metadata_min_age", "produce_request_timeout", "record_delivery_timeout", "retry_backoff", "max_buffered_records", "max_buffered_bytes", "x"}
-	spans := []string{"0", "1 s", "1 h", "20 ms", "1 MiB", "7", ""}
+	optionValues := []string{"0", "1 s", "1 h", "20 ms", "1 MiB", "7", ""}
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
-	for range effort.Choose(400, 4000, 100_000) {
-		place := Scope(1 + random.IntN(4))
-		rules := place.Table().Rules()
+	for range effort.ByTestMode(400, 4000, 100_000) {
+		scope := Scope(1 + random.IntN(4))
+		rules := scope.Table().Rules()
 		var settings, extra []Setting
 		for range random.IntN(6) {
 			settings = append(settings, Setting{Name: rules[random.IntN(len(rules))].Name, Value: pick(values)})
-			extra = append(extra, Setting{Name: pick(options), Value: pick(spans)})
+			extra = append(extra, Setting{Name: pick(options), Value: pick(optionValues)})
 		}
 		client, protocol := Client(1+random.IntN(2)), Protocol(1+random.IntN(3))
 		DecodeBrokerConfig(settings)
@@ -445,10 +447,10 @@ func TestDecodingNeverPanics(t *testing.T) {
 	}
 }
 
-func TestSettingsOfOtherClients(t *testing.T) {
+func TestOtherClientsSettingsPointToKafkaEquivalents(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		place      Scope
+		scope      Scope
 		name, want string
 	}{
 		{ProducerScope, "request.required.acks", "librdkafka's request.required.acks is Kafka's acks"},
@@ -457,10 +459,10 @@ func TestSettingsOfOtherClients(t *testing.T) {
 		{ProducerScope, "max_block_ms", "kafka-python's max_block_ms is Kafka's max.block.ms"},
 		{ConsumerScope, "Consumer.Fetch.Min", "Sarama's Consumer.Fetch.Min is Kafka's fetch.min.bytes"},
 	} {
-		only(t, applySettings(c.place, config(c.name+": 1"), c.place.Table().Rules()), c.want)
-		for _, a := range aliases(c.place) {
-			if a.kafka != "" && !c.place.Defines(a.kafka) {
-				t.Errorf("%s of %s is said to be %s, which Kafka does not have", a.name, a.client, a.kafka)
+		checkOnlyProblem(t, applySettings(c.scope, makeSettings(c.name+": 1"), c.scope.Table().Rules()), c.want)
+		for _, a := range settingAliases(c.scope) {
+			if a.kafkaName != "" && !c.scope.Defines(a.kafkaName) {
+				t.Errorf("%s of %s is said to be %s, which Kafka does not have", a.name, a.client, a.kafkaName)
 			}
 		}
 	}

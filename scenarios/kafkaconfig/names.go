@@ -1,9 +1,9 @@
 package kafkaconfig
 
-// The names of every setting that Kafka 4.3.1 defines, one list a place. They
-// were printed from the definitions themselves: KafkaConfig.configDef,
-// LogConfig.configDefCopy, ProducerConfig.configDef and ConsumerConfig.configDef,
-// and the replication quotas that brokers take at run time (DynamicConfig).
+// This file lists the names of all settings that Kafka 4.3.1 defines, one list per scope. They were
+// printed from KafkaConfig.configDef, LogConfig.configDefCopy, ProducerConfig.configDef and
+// ConsumerConfig.configDef, plus the replication quotas that brokers accept at run time
+// (DynamicConfig).
 
 // TopicSettingNames lists all topic settings, separated by white space.
 const TopicSettingNames = `
@@ -52,8 +52,9 @@ ssl.truststore.password ssl.truststore.type transaction.timeout.ms transaction.t
 transactional.id value.serializer
 `
 
-// ConsumerSettingNames lists all consumer settings, separated by white space.
-// Kafka Streams and Connect have more, which say what members do that leave, and what they promise.
+// ConsumerSettingNames lists all consumer settings, separated by white space. It also includes the
+// Kafka Streams and Kafka Connect settings that control departing members, task placement and
+// processing guarantees.
 const ConsumerSettingNames = `
 internal.leave.group.on.close processing.guarantee scheduled.rebalance.max.delay.ms
 acceptable.recovery.lag max.warmup.replicas num.standby.replicas probing.rebalance.interval.ms

@@ -10,32 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Quota is what each broker lets some clients do together (QuotaConfig.java). A limit that nobody has set is 0, which
-// Kafka takes from nobody.
+// A Quota holds the limits that each broker applies to a set of clients together
+// (QuotaConfig.java). An unset limit is 0, a value that Kafka itself does not accept.
 type Quota struct {
-	// Of is who shares it: user NAME, or the instances of producer NAME, or the members of group NAME.
+	// Of names the clients that share the quota: user NAME, the instances of producer NAME, or the
+	// members of group NAME.
 	Of             string
 	Produce, Fetch unit.ByteRate
-	Request        float64 // percent of one thread
+	Request        float64 // request time quota, as a percentage of one thread
 }
 
-// Writes reports whether it can hold a producer back.
-func (q *Quota) Writes() bool { return q.Produce > 0 || q.Request > 0 }
+// LimitsProducers reports whether the quota can throttle a producer.
+func (q *Quota) LimitsProducers() bool { return q.Produce > 0 || q.Request > 0 }
 
-// Reads reports whether it can hold a group back.
-func (q *Quota) Reads() bool { return q.Fetch > 0 || q.Request > 0 }
+// LimitsConsumers reports whether the quota can throttle a consumer group.
+func (q *Quota) LimitsConsumers() bool { return q.Fetch > 0 || q.Request > 0 }
 
-// QuotaRules are settings of brokers about a client, which stand among the client's own here.
+// QuotaRules returns the rules for client quotas. In Kafka these are configured on the brokers, but
+// a scenario lists them in the client's config.
 func QuotaRules(q *Quota) []Rule {
 	return []Rule{
-		{"consumer_byte_rate", "", "a quota: how many bytes a second all members together may fetch from each broker", byteQuota(&q.Fetch)},
-		{"producer_byte_rate", "", "a quota: how many bytes a second all instances together may send to each broker", byteQuota(&q.Produce)},
+		{"consumer_byte_rate", "", "a quota: how many bytes a second all members together may fetch from each broker", bindByteRateQuota(&q.Fetch)},
+		{"producer_byte_rate", "", "a quota: how many bytes a second all instances together may send to each broker", bindByteRateQuota(&q.Produce)},
 		{"request_percentage", "", "a quota: how much of the time of one thread of each broker their requests may take", Binding{
-			Get: func() string { return spellLimit(q.Request) },
+			Get: func() string { return formatQuotaLimit(q.Request) },
 			Set: func(text string) error {
 				v, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(text, "%")), 64)
-				if err != nil || !(v >= leastPercentage) || math.IsInf(v, 0) {
-					return fmt.Errorf("%q is not a percentage of at least %v; write 50 for half a thread, 200 for two", text, leastPercentage)
+				if err != nil || !(v >= minRequestPercentage) || math.IsInf(v, 0) {
+					return fmt.Errorf("%q is not a percentage of at least %v; write 50 for half a thread, 200 for two", text, minRequestPercentage)
 				}
 				q.Request = v
 				return nil
@@ -44,13 +46,14 @@ func QuotaRules(q *Quota) []Rule {
 	}
 }
 
-// leastPercentage is a microsecond a second, in which no request is done.
-const leastPercentage = 0.0001
+// minRequestPercentage is one microsecond per second, which is too little for any request.
+const minRequestPercentage = 0.0001
 
-// byteQuota is bytes a second: a plain number as Kafka takes it, or one with a unit.
-func byteQuota(field *unit.ByteRate) Binding {
+// bindByteRateQuota binds a quota in bytes per second. It accepts a plain number, as Kafka does, or
+// a number with a unit.
+func bindByteRateQuota(field *unit.ByteRate) Binding {
 	return Binding{
-		Get: func() string { return spellLimit(float64(*field)) },
+		Get: func() string { return formatQuotaLimit(float64(*field)) },
 		Set: func(text string) error {
 			v, err := strconv.ParseFloat(text, 64)
 			if err != nil {
@@ -65,7 +68,7 @@ func byteQuota(field *unit.ByteRate) Binding {
 	}
 }
 
-func spellLimit(v float64) string {
+func formatQuotaLimit(v float64) string {
 	if v == 0 {
 		return ""
 	}

@@ -9,63 +9,69 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// recompress is what a compression.type of brokers does.
-const recompress = "brokers compress every batch again, which costs them time and changes the size of what they store"
+// recompressionEffect describes the effect of setting compression.type on a broker or a topic.
+const recompressionEffect = "brokers compress every batch again, which costs them time and changes the size of what they store"
 
-// Each setting of Kafka is in exactly one table: the rules of the modelled settings, HarmlessGroups,
-// UnmodelledGroups (a warning before the result) or the unmodelled list of its place (an error).
+// Each Kafka setting is in exactly one table: the rules of the modelled settings, HarmlessGroups,
+// UnmodelledGroups (which cause a warning), or the rejected settings of its scope (which cause an
+// error).
 
-// A RejectedSetting setting is an error unless it has its usual value: the default of 4.3 and of the model.
+// A RejectedSetting is a setting that is an error unless it has the default value of Kafka 4.3,
+// which the models assume.
 type RejectedSetting struct {
 	Name, Default string
-	Effect        string // what it does
+	Effect        string // what another value would do
 }
 
-// changes reports whether a value changes answers.
-func (u RejectedSetting) changes(value string) bool {
-	if u.Name == "fetch.max.bytes" { // beyond what consumers ask for it limits nothing
+// affectsResults reports whether the given value of the setting would change the results.
+func (r RejectedSetting) affectsResults(value string) bool {
+	if r.Name == "fetch.max.bytes" { // a limit above what consumers request has no effect
 		limit, err := strconv.ParseInt(value, 10, 64)
-		usual, _ := strconv.ParseInt(u.Default, 10, 64)
-		return err != nil || limit < usual
+		defaultValue, _ := strconv.ParseInt(r.Default, 10, 64)
+		return err != nil || limit < defaultValue
 	}
-	return !strings.EqualFold(value, u.Default)
+	return !strings.EqualFold(value, r.Default)
 }
 
-// refusal says what a setting does that is not modelled; "" if it is none.
-func (p Scope) refusal(name string) string {
-	for _, u := range p.Table().Rejected() {
-		if u.Name == name {
-			usual := u.Default
-			if usual == "" {
-				usual = `""`
+// rejectionMessage returns the error message for a rejected setting, or "" if the setting is not a
+// rejected one.
+func (s Scope) rejectionMessage(name string) string {
+	for _, r := range s.Table().Rejected() {
+		if r.Name == name {
+			defaultValue := r.Default
+			if defaultValue == "" {
+				defaultValue = `""`
 			}
-			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to go on without", name, u.Effect, name, usual)
+			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to go on without", name, r.Effect, name, defaultValue)
 		}
 	}
 	return ""
 }
 
-// AffectsResults is the same for a setting that the model does not use.
-func (p Scope) AffectsResults(name, value string, inFile bool) bool {
-	for _, u := range p.Table().Rejected() {
-		if u.Name == name {
-			return u.changes(strings.TrimSpace(value))
+// AffectsResults reports whether a setting that the models do not use must be reported as an error
+// because ignoring it could change the results. inFile is true for a setting from an imported file,
+// where an unknown name counts only if it is an alias, belongs to another scope or looks like a
+// typo.
+func (s Scope) AffectsResults(name, value string, inFile bool) bool {
+	for _, r := range s.Table().Rejected() {
+		if r.Name == name {
+			return r.affectsResults(strings.TrimSpace(value))
 		}
 	}
-	client := p == ProducerScope || p == ConsumerScope
+	client := s == ProducerScope || s == ConsumerScope
 	switch {
-	case p.Defines(name) || IsPluginSetting(name) || client && IsLibrdkafkaSetting(name):
+	case s.Defines(name) || IsPluginSetting(name) || client && IsLibrdkafkaSetting(name):
 		return false
-	case !inFile || CanonicalName(p, name) != "":
+	case !inFile || ExplainAlias(s, name) != "":
 		return true
 	case client && (ProducerScope.Defines(name) || ConsumerScope.Defines(name)), IsRemoved(name):
 		return false
 	}
-	return ScopeOf(name) != 0 || diag.Suggest(name, strings.Fields(p.Table().Names)) != ""
+	return ScopeOf(name) != 0 || diag.Suggest(name, strings.Fields(s.Table().SettingNames)) != ""
 }
 
-// IsRemoved reports whether a broker or a topic had a setting before 4.0, which later ones
-// read past (the upgrade notes of 4.0).
+// IsRemoved reports whether a name is a broker or topic setting that Kafka 4.0 removed and now
+// ignores (see the 4.0 upgrade notes).
 func IsRemoved(name string) bool {
 	return strings.HasPrefix(name, "zookeeper.") || strings.HasPrefix(name, "password.encoder.") || slices.Contains(strings.Fields(`
 		broker.id.generation.enable control.plane.listener.name controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms
@@ -74,9 +80,9 @@ func IsRemoved(name string) bool {
 		message.timestamp.difference.max.ms offsets.commit.required.acks reserved.broker.max.id`), name)
 }
 
-// isQuota reports whether a name is one of those that kafka-configs gives users and clients
-// (QuotaConfig.java), or what brokers had for all clients before 3.0.
-func isQuota(name string) bool {
+// isQuotaSetting reports whether a name is a user or client quota of kafka-configs
+// (QuotaConfig.java), or one of the broker-wide default quotas that existed before 3.0.
+func isQuotaSetting(name string) bool {
 	return slices.Contains(strings.Fields(`producer_byte_rate consumer_byte_rate request_percentage controller_mutation_rate
 		quota.producer.default quota.consumer.default`), name)
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// A Scope is a map of the file that takes Kafka's settings.
+// A Scope is the kind of entity that a Kafka setting applies to: a broker, topic, producer or
+// consumer.
 type Scope uint8
 
 // The scopes of settings.
@@ -22,39 +23,39 @@ const (
 	ConsumerScope
 )
 
-// A Table is what is known of a place.
-type Table struct {
-	Name     string // as messages have it
-	Names    string // all settings that Kafka 4.3 defines
-	Rules    func() []Rule
-	Rejected func() []RejectedSetting
+// A ScopeTable holds the names and rules of all settings in a Scope.
+type ScopeTable struct {
+	Name         string // name of the scope in messages
+	SettingNames string // all settings that Kafka 4.3 defines, separated by white space
+	Rules        func() []Rule
+	Rejected     func() []RejectedSetting
 }
 
 // Table returns the setting names and rules of the scope.
-func (p Scope) Table() Table {
-	return [...]Table{
+func (s Scope) Table() ScopeTable {
+	return [...]ScopeTable{
 		BrokerScope: {"broker", BrokerSettingNames, func() []Rule {
 			return append(BrokerRules(&BrokerConfig{}), topicDefaultRules(nil, &TopicConfig{})...)
-		}, unmodelledOfBrokers},
-		TopicScope:    {"topic", TopicSettingNames, func() []Rule { return TopicRules(&TopicConfig{}) }, unmodelledOfTopics},
-		ProducerScope: {"producer", ProducerSettingNames, func() []Rule { return ProducerRules(&ProducerConfig{}) }, unmodelledOfProducers},
-		ConsumerScope: {"consumer", ConsumerSettingNames, func() []Rule { return ConsumerRules(Eager, &ConsumerConfig{}) }, unmodelledOfConsumers},
-	}[p]
+		}, rejectedBrokerSettings},
+		TopicScope:    {"topic", TopicSettingNames, func() []Rule { return TopicRules(&TopicConfig{}) }, rejectedTopicSettings},
+		ProducerScope: {"producer", ProducerSettingNames, func() []Rule { return ProducerRules(&ProducerConfig{}) }, rejectedProducerSettings},
+		ConsumerScope: {"consumer", ConsumerSettingNames, func() []Rule { return ConsumerRules(Eager, &ConsumerConfig{}) }, rejectedConsumerSettings},
+	}[s]
 }
 
-func (p Scope) String() string { return p.Table().Name }
+func (s Scope) String() string { return s.Table().Name }
 
-// Location says in which map of the file settings of this place stand.
-func (p Scope) Location() string {
-	if p == BrokerScope {
+// Location describes where in a scenario file the settings of this scope belong.
+func (s Scope) Location() string {
+	if s == BrokerScope {
 		return "the cluster's config"
 	}
-	return "a " + p.String() + "'s config"
+	return "a " + s.String() + "'s config"
 }
 
-// Defines reports whether Kafka defines the setting for the place.
-func (p Scope) Defines(name string) bool {
-	for known := range strings.FieldsSeq(p.Table().Names) {
+// Defines reports whether Kafka defines the setting for the scope.
+func (s Scope) Defines(name string) bool {
+	for known := range strings.FieldsSeq(s.Table().SettingNames) {
 		if known == name {
 			return true
 		}
@@ -62,37 +63,36 @@ func (p Scope) Defines(name string) bool {
 	return false
 }
 
-// ScopeOf is the place for which Kafka defines a setting, the first of several; 0 if it
-// defines none.
+// ScopeOf returns the first scope for which Kafka defines a setting, or 0 if there is none.
 func ScopeOf(name string) Scope {
-	for _, place := range []Scope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
-		if place.Defines(name) {
-			return place
+	for _, scope := range []Scope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
+		if scope.Defines(name) {
+			return scope
 		}
 	}
 	return 0
 }
 
-// A Rule is a setting that the model uses: a row of its place's table. A new one is a row, and the field that it
-// fills.
+// A Rule describes one setting that the models use. To model a new setting, add a Rule and the
+// config field that it sets.
 type Rule struct {
-	Name    string
-	Default string // Kafka's default, as Kafka writes it; "": it is off unless somebody gives it
-	Meaning string
+	Name        string
+	Default     string // Kafka's default in Kafka's syntax; "" if the setting is disabled unless set
+	Description string
 	Binding
 }
 
-// Binding says how a setting becomes a value of the model.
+// A Binding connects a setting's text value to a config field.
 type Binding struct {
-	Set func(text string) error // stores it, or says what is wrong with the text and what would be right
-	Get func() string           // what is stored, as Kafka writes it; nil where the text alone tells
+	Set func(text string) error // parses and stores a value; its error states what would be valid
+	Get func() string           // returns the stored value in Kafka's syntax; may be nil
 }
 
-// MaxLong is Java's greatest whole number, with which Kafka says never.
+// MaxLong is Java's Long.MAX_VALUE, which Kafka uses to mean never or unlimited.
 const MaxLong = "9223372036854775807"
 
-// byDefault is a config with what Kafka gives to those who say nothing.
-func byDefault[C any](rules func(*C) []Rule) C {
+// defaultConfig returns a config in which each rule's setting has Kafka's default value.
+func defaultConfig[C any](rules func(*C) []Rule) C {
 	var config C
 	for _, rule := range rules(&config) {
 		if rule.Default == "" {
@@ -105,19 +105,19 @@ func byDefault[C any](rules func(*C) []Rule) C {
 	return config
 }
 
-// applySettings stores each setting through its rule. Settings given twice,
-// unknown, misplaced or not modelled, and values that Kafka would refuse, are
-// problems; nothing of such a setting is stored.
-func applySettings(place Scope, settings []Setting, rules []Rule) []diag.Problem {
+// applySettings applies each setting through its rule. It returns a problem, and stores nothing,
+// for a setting that is duplicated, unknown, misplaced or not modelled, or whose value Kafka would
+// reject.
+func applySettings(scope Scope, settings []Setting, rules []Rule) []diag.Problem {
 	var problems []diag.Problem
 	for i, s := range settings {
-		if first, again := Find(settings[:i], s.Name); again {
+		if first, isDuplicate := FindSetting(settings[:i], s.Name); isDuplicate {
 			problems = append(problems, DuplicateProblem(first, s))
 			continue
 		}
 		rule, ok := FindRule(rules, s.Name)
 		if !ok {
-			problems = append(problems, NameProblem(s, "%s", UnusedReason(place, s.Name, rules)))
+			problems = append(problems, NameProblem(s, "%s", ExplainUnusedSetting(scope, s.Name, rules)))
 			continue
 		}
 		if err := rule.Set(strings.TrimSpace(s.Value)); err != nil {
@@ -127,7 +127,7 @@ func applySettings(place Scope, settings []Setting, rules []Rule) []diag.Problem
 	return problems
 }
 
-// DuplicateProblem is the problem of a second entry for a name.
+// DuplicateProblem returns the problem for a setting that is given twice.
 func DuplicateProblem(first, second Setting) diag.Problem {
 	if first.Line > 0 {
 		return NameProblem(second, "%s is given twice, first in line %d; keep one", second.Name, first.Line)
@@ -135,27 +135,28 @@ func DuplicateProblem(first, second Setting) diag.Problem {
 	return NameProblem(second, "%s is given twice; keep one", second.Name)
 }
 
-// UnusedReason says why the model has no use for a name in this place.
-func UnusedReason(place Scope, name string, rules []Rule) string {
-	if instead := replacedBy(place, name); instead != "" {
+// ExplainUnusedSetting returns a message that explains why the models do not use a setting in the
+// given scope.
+func ExplainUnusedSetting(scope Scope, name string, rules []Rule) string {
+	if instead := suggestReplacement(scope, name); instead != "" {
 		return fmt.Sprintf("%s does not belong here; %s", name, instead)
 	}
-	if words := CanonicalName(place, name); words != "" {
-		return words
+	if explanation := ExplainAlias(scope, name); explanation != "" {
+		return explanation
 	}
-	if effect := place.refusal(name); effect != "" {
+	if effect := scope.rejectionMessage(name); effect != "" {
 		return effect
 	}
-	if place.Defines(name) {
+	if scope.Defines(name) {
 		return fmt.Sprintf("%s is a Kafka setting that is not modelled; remove it", name)
 	}
-	if isQuota(name) {
+	if isQuotaSetting(name) {
 		return name + " is a quota that is not modelled here; producer_byte_rate, consumer_byte_rate and request_percentage are, in the config of a producer, a group or a user"
 	}
 	if other := ScopeOf(name); other != 0 {
 		return fmt.Sprintf("%s is a %s setting; it belongs in %s", name, other, other.Location())
 	}
-	known := strings.Fields(place.Table().Names)
+	known := strings.Fields(scope.Table().SettingNames)
 	for _, rule := range rules {
 		known = append(known, rule.Name)
 	}
@@ -165,22 +166,22 @@ func UnusedReason(place Scope, name string, rules []Rule) string {
 	if strings.HasPrefix(name, "zookeeper.") {
 		return fmt.Sprintf("unknown setting %q; Kafka 4.x runs without ZooKeeper, remove it", name)
 	}
-	return fmt.Sprintf("unknown setting %q; Kafka 4.3 has no %s setting of this name, remove it", name, place)
+	return fmt.Sprintf("unknown setting %q; Kafka 4.3 has no %s setting of this name, remove it", name, scope)
 }
 
-// replacedBy says what to write instead of settings that Kafka takes in this
-// place, but that have another name in it or a key of the scenario of their own.
-func replacedBy(place Scope, name string) string {
+// suggestReplacement returns advice for a setting that has another name in this scope or its own
+// scenario key. It returns "" for all other settings.
+func suggestReplacement(scope Scope, name string) string {
 	switch {
-	case place == BrokerScope && !place.Defines(name) && TopicScope.Defines(name):
+	case scope == BrokerScope && !scope.Defines(name) && TopicScope.Defines(name):
 		if names := BrokerSynonyms(name); names != nil {
 			return "it is a topic setting, and the cluster's default for it is " + names[0]
 		}
-	case place == TopicScope && !place.Defines(name) && BrokerScope.Defines(name):
-		if own := topicSynonym(name); own != "" {
-			return fmt.Sprintf("it is a broker setting, and a topic's own is %s", own)
+	case scope == TopicScope && !scope.Defines(name) && BrokerScope.Defines(name):
+		if topicName := topicSynonym(name); topicName != "" {
+			return fmt.Sprintf("it is a broker setting, and a topic's own is %s", topicName)
 		}
-	case place == TopicScope && name == "replication.factor":
+	case scope == TopicScope && name == "replication.factor":
 		return "write replication_factor beside config:"
 	}
 	return ""
@@ -196,8 +197,8 @@ func FindRule(rules []Rule, name string) (Rule, bool) {
 	return Rule{}, false
 }
 
-// Find finds the first setting of that name.
-func Find(settings []Setting, name string) (Setting, bool) {
+// FindSetting returns the first setting with the given name and reports whether there is one.
+func FindSetting(settings []Setting, name string) (Setting, bool) {
 	for _, s := range settings {
 		if s.Name == name {
 			return s, true
@@ -206,17 +207,17 @@ func Find(settings []Setting, name string) (Setting, bool) {
 	return Setting{}, false
 }
 
-// Has reports whether the file gives the setting.
-func Has(settings []Setting, name string) bool {
-	_, ok := Find(settings, name)
+// HasSetting reports whether settings contains a setting with the given name.
+func HasSetting(settings []Setting, name string) bool {
+	_, ok := FindSetting(settings, name)
 	return ok
 }
 
-// conflict is a problem between settings: it stands at the value of the first
-// of names that the file gives. A conflict among defaults cannot be.
-func conflict(settings []Setting, names []string, format string, args ...any) diag.Problem {
+// conflictProblem returns a problem about conflicting settings, positioned at the value of the
+// first of names that is set. It panics if none is set, because defaults cannot conflict.
+func conflictProblem(settings []Setting, names []string, format string, args ...any) diag.Problem {
 	for _, name := range names {
-		if s, ok := Find(settings, name); ok {
+		if s, ok := FindSetting(settings, name); ok {
 			return ValueProblem(s, format, args...)
 		}
 	}
@@ -225,24 +226,25 @@ func conflict(settings []Setting, names []string, format string, args ...any) di
 
 // NameProblem returns a problem at the position of the setting's name.
 func NameProblem(s Setting, format string, args ...any) diag.Problem {
-	return diag.Problem{Line: s.Line, Column: s.Column, Message: s.within() + fmt.Sprintf(format, args...)}
+	return diag.Problem{Line: s.Line, Column: s.Column, Message: s.locationPrefix() + fmt.Sprintf(format, args...)}
 }
 
 // ValueProblem returns a problem at the position of the setting's value.
 func ValueProblem(s Setting, format string, args ...any) diag.Problem {
-	return diag.Problem{Line: s.ValueLine, Column: s.ValueColumn, Message: s.within() + fmt.Sprintf(format, args...)}
+	return diag.Problem{Line: s.ValueLine, Column: s.ValueColumn, Message: s.locationPrefix() + fmt.Sprintf(format, args...)}
 }
 
-// within begins a message about a setting that stands in another file.
-func (s *Setting) within() string {
-	if s.Within == "" {
+// locationPrefix returns the prefix for a message about a setting from an imported file, or "" for
+// other settings.
+func (s *Setting) locationPrefix() string {
+	if s.ImportLocation == "" {
 		return ""
 	}
-	return s.Within + ": "
+	return s.ImportLocation + ": "
 }
 
-// UnknownKeyMessage is the message about a key that nothing has, of a kind that is called
-// what, with the known one that is near.
+// UnknownKeyMessage returns the error message for an unknown key. It suggests the closest known
+// key, or lists all of them. The parameter what describes the unknown key in the message.
 func UnknownKeyMessage(what, name string, known []string) string {
 	if nearest := diag.Suggest(name, known); nearest != "" {
 		return fmt.Sprintf("unknown %s; the nearest known is %s", what, nearest)

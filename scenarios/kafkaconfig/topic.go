@@ -11,47 +11,48 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// leastSegment is the smallest segment.bytes since 4.0 (KIP-1030).
-const leastSegment = int64(unit.MiB)
+// minSegmentBytes is the smallest valid segment.bytes since Kafka 4.0 (KIP-1030).
+const minSegmentBytes = int64(unit.MiB)
 
 // DefaultFileDeleteDelay is Kafka's default for file.delete.delay.ms and log.segment.delete.delay.ms.
 const DefaultFileDeleteDelay = time.Minute
 
-// TopicConfig is what the model uses of a topic's settings; a topic that says
-// nothing has its cluster's value, else Kafka's default.
+// TopicConfig holds the topic settings that the models use. A setting that the topic omits takes
+// the cluster's value, or else Kafka's default.
 type TopicConfig struct {
 	MinInsyncReplicas int
 	UncleanElection   bool
-	RetentionTime     time.Duration // Forever for -1
-	RetentionBytes    int64         // Unbounded for -1
+	RetentionTime     time.Duration // Forever if retention.ms is -1
+	RetentionBytes    int64         // Unbounded if retention.bytes is -1
 	SegmentBytes      unit.Bytes
 	SegmentTime       time.Duration
 	FlushMessages     int64         // Unbounded by default
 	FlushTime         time.Duration `json:",omitempty"` // Forever by default
-	MaxMessageBytes   unit.Bytes    `json:",omitempty"` // of a batch, compressed
+	MaxMessageBytes   unit.Bytes    `json:",omitempty"` // limit on the compressed size of a batch
 	FileDeleteDelay   time.Duration `json:",omitempty"`
 }
 
-// TopicRules are the settings of a topic that the model uses (LogConfig, ServerLogConfigs).
+// TopicRules returns the rules for the topic settings that the models use (LogConfig,
+// ServerLogConfigs).
 func TopicRules(c *TopicConfig) []Rule {
 	return []Rule{
-		{"file.delete.delay.ms", "60000", "how long a deleted segment still occupies the disk", millis(fromLong(0), &c.FileDeleteDelay)},
-		{"flush.messages", MaxLong, "after how many records a log is synced to the disk", BindInt(fromLong(1), &c.FlushMessages)},
-		{"flush.ms", MaxLong, "after how long it is", millis(fromLong(0), &c.FlushTime)},
-		{"max.message.bytes", "1048588", "the largest batch that a broker takes, after compression", BindInt(fromInt(0), &c.MaxMessageBytes)},
-		{"min.insync.replicas", "1", "how many replicas must be in sync for acks=all to be taken", BindInt(fromInt(1), &c.MinInsyncReplicas)},
-		{"retention.bytes", "-1", "how much of a partition is kept; -1 for all", unlimited(&c.RetentionBytes, BindInt(fromLong(-1), &c.RetentionBytes))},
-		{"retention.ms", "604800000", "for how long records are kept", unlimited(&c.RetentionTime, millis(fromLong(-1), &c.RetentionTime))},
-		{"segment.bytes", "1073741824", "the size of a segment, which is deleted whole", BindInt(fromInt(leastSegment), &c.SegmentBytes)},
-		{"segment.ms", "604800000", "after how long a new one begins", millis(fromLong(1), &c.SegmentTime)},
+		{"file.delete.delay.ms", "60000", "how long a deleted segment still occupies the disk", bindMillis(longAtLeast(0), &c.FileDeleteDelay)},
+		{"flush.messages", MaxLong, "after how many records a log is synced to the disk", BindInt(longAtLeast(1), &c.FlushMessages)},
+		{"flush.ms", MaxLong, "after how long it is", bindMillis(longAtLeast(0), &c.FlushTime)},
+		{"max.message.bytes", "1048588", "the largest batch that a broker takes, after compression", BindInt(intAtLeast(0), &c.MaxMessageBytes)},
+		{"min.insync.replicas", "1", "how many replicas must be in sync for acks=all to be taken", BindInt(intAtLeast(1), &c.MinInsyncReplicas)},
+		{"retention.bytes", "-1", "how much of a partition is kept; -1 for all", bindOptionalLimit(&c.RetentionBytes, BindInt(longAtLeast(-1), &c.RetentionBytes))},
+		{"retention.ms", "604800000", "for how long records are kept", bindOptionalLimit(&c.RetentionTime, bindMillis(longAtLeast(-1), &c.RetentionTime))},
+		{"segment.bytes", "1073741824", "the size of a segment, which is deleted whole", BindInt(intAtLeast(minSegmentBytes), &c.SegmentBytes)},
+		{"segment.ms", "604800000", "after how long a new one begins", bindMillis(longAtLeast(1), &c.SegmentTime)},
 		{"unclean.leader.election.enable", "false", "a replica that lacks committed records may lead if no other one is left", BindBool(&c.UncleanElection)},
 	}
 }
 
-func unmodelledOfTopics() []RejectedSetting {
+func rejectedTopicSettings() []RejectedSetting {
 	const throttled = "the replicas of these partitions are copied no faster than a quota allows"
 	return []RejectedSetting{
-		{"compression.type", "producer", recompress},
+		{"compression.type", "producer", recompressionEffect},
 		{"follower.replication.throttled.replicas", "", throttled},
 		{"leader.replication.throttled.replicas", "", throttled},
 		{"remote.storage.enable", "false", "readers that are far behind wait for the remote storage"},
@@ -59,84 +60,84 @@ func unmodelledOfTopics() []RejectedSetting {
 }
 
 // DefaultTopicConfig returns the config of a topic that has only Kafka's defaults.
-func DefaultTopicConfig() TopicConfig { return byDefault(TopicRules) }
+func DefaultTopicConfig() TopicConfig { return defaultConfig(TopicRules) }
 
-// TopicDefaults is what a topic that says nothing has: the cluster's values in
-// settings, else Kafka's. Settings that DecodeBrokerConfig finds fault with are
-// left out.
+// TopicDefaults returns the config of a topic without settings of its own: the cluster's values
+// from settings, or else Kafka's defaults. It ignores settings that DecodeBrokerConfig rejects.
 func TopicDefaults(settings []Setting) TopicConfig {
 	config := DefaultTopicConfig()
 	rules := topicDefaultRules(settings, &config)
 	for i, s := range settings {
-		if Has(settings[:i], s.Name) {
+		if HasSetting(settings[:i], s.Name) {
 			continue
 		}
 		if rule, ok := FindRule(rules, s.Name); ok {
-			_ = rule.Set(strings.TrimSpace(s.Value)) // reported by DecodeBrokerConfig
+			_ = rule.Set(strings.TrimSpace(s.Value)) // DecodeBrokerConfig reports the error
 		}
 	}
 	return config
 }
 
-// DecodeTopicConfig reads a topic's config on top of its cluster's defaults.
+// DecodeTopicConfig decodes a topic's settings on top of its cluster's defaults.
 func DecodeTopicConfig(defaults TopicConfig, settings []Setting) (TopicConfig, []diag.Problem) {
 	config := defaults
 	problems := applySettings(TopicScope, settings, TopicRules(&config))
 	return config, problems
 }
 
-// ApplyTopicSetting changes one setting of a topic, given as Kafka writes it,
-// while a cluster runs. It returns an error, and changes nothing, if the model
-// does not use the setting or Kafka would refuse the value.
+// ApplyTopicSetting changes one setting of a topic in a running cluster. The value is in Kafka's
+// syntax. It returns an error and changes nothing if the models do not use the setting or Kafka
+// would reject the value.
 func ApplyTopicSetting(config *TopicConfig, name, value string) error {
-	return takes(TopicScope, TopicRules(config), name, value)
+	return applySetting(TopicScope, TopicRules(config), name, value)
 }
 
-// A synonym is a broker's name for the default of a topic's setting.
-type synonym struct {
+// A configSynonym is the broker setting that supplies the default for a topic setting.
+type configSynonym struct {
 	topic, broker string
-	unit          time.Duration // of a time that a broker takes otherwise than a topic; 0: it is the same
-	IntRange                    // which it then has
+	unit          time.Duration // time unit of the broker setting; 0 if its value needs no conversion
+	IntRange                    // valid range of the broker setting if unit is set
 }
 
-// synonyms are those of the modelled topic settings (ServerTopicConfigSynonyms). Of several for one Kafka uses the
-// first that is given (KafkaConfig.logRetentionTimeMillis, logRollTimeMillis, logFlushIntervalMs): the others are
-// checked and otherwise without effect.
-func synonyms() []synonym {
-	same := func(topic, broker string) synonym { return synonym{topic: topic, broker: broker} }
-	return []synonym{
+// configSynonyms returns the broker synonyms of the modelled topic settings
+// (ServerTopicConfigSynonyms). If a topic setting has several, Kafka uses the first one that is set
+// (KafkaConfig.logRetentionTimeMillis, logRollTimeMillis, logFlushIntervalMs). The others are
+// validated but have no effect.
+func configSynonyms() []configSynonym {
+	same := func(topic, broker string) configSynonym { return configSynonym{topic: topic, broker: broker} }
+	return []configSynonym{
 		same("min.insync.replicas", "min.insync.replicas"),
 		same("unclean.leader.election.enable", "unclean.leader.election.enable"),
-		{"retention.ms", "log.retention.ms", time.Millisecond, fromLong(-1)},
-		{"retention.ms", "log.retention.minutes", time.Minute, fromInt(-1)},
-		{"retention.ms", "log.retention.hours", time.Hour, fromInt(-1)},
+		{"retention.ms", "log.retention.ms", time.Millisecond, longAtLeast(-1)},
+		{"retention.ms", "log.retention.minutes", time.Minute, intAtLeast(-1)},
+		{"retention.ms", "log.retention.hours", time.Hour, intAtLeast(-1)},
 		same("retention.bytes", "log.retention.bytes"),
 		same("segment.bytes", "log.segment.bytes"),
 		same("segment.ms", "log.roll.ms"),
-		{"segment.ms", "log.roll.hours", time.Hour, fromInt(1)},
+		{"segment.ms", "log.roll.hours", time.Hour, intAtLeast(1)},
 		same("flush.messages", "log.flush.interval.messages"),
 		same("flush.ms", "log.flush.interval.ms"),
-		{"flush.ms", "log.flush.scheduler.interval.ms", time.Millisecond, fromLong(1)},
+		{"flush.ms", "log.flush.scheduler.interval.ms", time.Millisecond, longAtLeast(1)},
 		same("max.message.bytes", "message.max.bytes"),
 		same("file.delete.delay.ms", "log.segment.delete.delay.ms"),
 	}
 }
 
-// topicDefaultRules are the settings of topics under the names that a broker takes.
+// topicDefaultRules returns the rules for topic settings under their broker-level names.
 func topicDefaultRules(settings []Setting, c *TopicConfig) []Rule {
 	var rules []Rule
-	used, idle := TopicRules(c), TopicRules(new(TopicConfig))
-	for _, s := range synonyms() {
-		of := used
+	used, discarded := TopicRules(c), TopicRules(new(TopicConfig))
+	for _, s := range configSynonyms() {
+		candidates := used
 		if slices.ContainsFunc(settings, func(other Setting) bool { return slices.Contains(LowerPrecedenceSynonyms(other.Name), s.broker) }) {
-			of = idle
+			candidates = discarded
 		}
-		rule, _ := FindRule(of, s.topic)
+		rule, _ := FindRule(candidates, s.topic)
 		rules = append(rules, Rule{Name: s.broker, Binding: Binding{Set: func(text string) error {
 			if s.unit == 0 {
 				return rule.Set(text)
 			}
-			v, err := parseWhole(text, s.IntRange)
+			v, err := parseInteger(text, s.IntRange)
 			switch {
 			case err != nil:
 				return err
@@ -151,10 +152,10 @@ func topicDefaultRules(settings []Setting, c *TopicConfig) []Rule {
 	return rules
 }
 
-// BrokerSynonyms are a broker's names for a topic's setting, the one that wins first.
+// BrokerSynonyms returns the broker-level names of a topic setting, highest precedence first.
 func BrokerSynonyms(topicSetting string) []string {
 	var names []string
-	for _, s := range synonyms() {
+	for _, s := range configSynonyms() {
 		if s.topic == topicSetting {
 			names = append(names, s.broker)
 		}
@@ -162,15 +163,17 @@ func BrokerSynonyms(topicSetting string) []string {
 	return names
 }
 
-// LowerPrecedenceSynonyms are the settings that have no effect beside this one: whoever gives one of them anew means it to count.
+// LowerPrecedenceSynonyms returns the broker settings that have no effect while the named one is
+// set. A user who overrides one of them expects it to take effect.
 func LowerPrecedenceSynonyms(name string) []string {
 	names := BrokerSynonyms(topicSynonym(name))
 	return names[slices.Index(names, name)+1:]
 }
 
-// topicSynonym is the topic setting whose default a broker setting gives, "" where there is none.
+// topicSynonym returns the topic setting whose default a broker setting supplies, or "" if there is
+// none.
 func topicSynonym(brokerSetting string) string {
-	for _, s := range synonyms() {
+	for _, s := range configSynonyms() {
 		if s.broker == brokerSetting {
 			return s.topic
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-const withoutTLS = "Connections are simulated without TLS. Encryption costs CPU time and disables zero-copy reads, so real " +
+const tlsNotModelledReason = "Connections are simulated without TLS. Encryption costs CPU time and disables zero-copy reads, so real " +
 	"brokers and clients reach their limits at a lower throughput"
 
 // enablesTLS reports whether a broker setting selects TLS for a listener. A listener is named after its protocol
@@ -28,14 +28,15 @@ func enablesTLS(name, value string) bool {
 	return false
 }
 
-// UnmodelledGroups are the settings that can change the results and that the models do not use. Any value other than
-// the listed ones gives a warning before the result. Types, ranges and defaults are those of the ConfigDefs of
-// Kafka 4.3.1; CatalogGroup explains the notation.
+// UnmodelledGroups returns the settings that can change the results but that the models do not use.
+// Any value other than the listed ones causes a warning before the result. Types, ranges and
+// defaults are those of the ConfigDefs of Kafka 4.3.1. CatalogGroup explains the notation.
 func UnmodelledGroups() []CatalogGroup {
 	return slices.Concat(unmodelledNetwork(), unmodelledStorage(), unmodelledCoordination(), unmodelledClients())
 }
 
-// unmodelledNetwork covers sockets, connections and replication traffic.
+// unmodelledNetwork returns the unmodelled settings for sockets, connections and replication
+// traffic.
 func unmodelledNetwork() []CatalogGroup {
 	return []CatalogGroup{
 		{
@@ -54,7 +55,7 @@ func unmodelledNetwork() []CatalogGroup {
 			consumer: `client.rack`,
 		},
 		{
-			Reason: withoutTLS,
+			Reason: tlsNotModelledReason,
 			broker: `security.inter.broker.protocol:oneof(PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL)=PLAINTEXT|SASL_PLAINTEXT`,
 			client: `security.protocol:anycase(SASL_SSL,PLAINTEXT,SSL,SASL_PLAINTEXT)=PLAINTEXT|SASL_PLAINTEXT`,
 		},
@@ -91,7 +92,8 @@ func unmodelledNetwork() []CatalogGroup {
 	}
 }
 
-// unmodelledStorage covers log directories, segments and the metadata log.
+// unmodelledStorage returns the unmodelled settings for log directories, segments and the metadata
+// log.
 func unmodelledStorage() []CatalogGroup {
 	return []CatalogGroup{
 		{
@@ -160,7 +162,8 @@ func unmodelledStorage() []CatalogGroup {
 	}
 }
 
-// unmodelledCoordination covers startup and the group and transaction coordinators.
+// unmodelledCoordination returns the unmodelled settings for startup and for the group and
+// transaction coordinators.
 func unmodelledCoordination() []CatalogGroup {
 	return []CatalogGroup{
 		{
@@ -209,7 +212,7 @@ func unmodelledCoordination() []CatalogGroup {
 	}
 }
 
-// unmodelledClients covers the remaining settings of producers and consumers.
+// unmodelledClients returns the remaining unmodelled settings of producers and consumers.
 func unmodelledClients() []CatalogGroup {
 	return []CatalogGroup{
 		{

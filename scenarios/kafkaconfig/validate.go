@@ -8,22 +8,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// TakesBrokerSetting is nil if a cluster's config may have a broker setting with
-// this value, and otherwise says why not. What settings have to do with each other is
-// not looked at.
-func TakesBrokerSetting(name, value string) error {
-	return takes(BrokerScope, BrokerScope.Table().Rules(), name, value)
+// ValidateBrokerSetting returns an error if a cluster's config may not contain the given broker
+// setting and value. It does not check constraints between settings.
+func ValidateBrokerSetting(name, value string) error {
+	return applySetting(BrokerScope, BrokerScope.Table().Rules(), name, value)
 }
 
-// TakesTopicSetting is the same for a topic's config.
-func TakesTopicSetting(name, value string) error {
-	return takes(TopicScope, TopicScope.Table().Rules(), name, value)
+// ValidateTopicSetting returns an error if a topic's config may not contain the given setting and
+// value.
+func ValidateTopicSetting(name, value string) error {
+	return applySetting(TopicScope, TopicScope.Table().Rules(), name, value)
 }
 
-func takes(place Scope, rules []Rule, name, value string) error {
+func applySetting(scope Scope, rules []Rule, name, value string) error {
 	rule, ok := FindRule(rules, name)
 	if !ok {
-		return fmt.Errorf("scenarios: %s", UnusedReason(place, name, rules))
+		return fmt.Errorf("scenarios: %s", ExplainUnusedSetting(scope, name, rules))
 	}
 	if err := rule.Set(strings.TrimSpace(value)); err != nil {
 		return fmt.Errorf("scenarios: %s: %w", name, err)
@@ -31,8 +31,9 @@ func takes(place Scope, rules []Rule, name, value string) error {
 	return nil
 }
 
-// ClientSetting reports whether Kafka's clients have a setting of this name, and else which one is near; "" for none.
-func ClientSetting(name string) (known bool, near string) {
+// LookupClientSetting reports whether Kafka's producer or consumer has a setting with the given
+// name. If not, it also returns the closest name, or "" if none is close.
+func LookupClientSetting(name string) (known bool, suggestion string) {
 	all := strings.Fields(ProducerSettingNames + ConsumerSettingNames)
 	if slices.Contains(all, name) {
 		return true, ""

@@ -12,17 +12,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// An IntRange is what a setting may be: whole numbers from low to high.
+// An IntRange is the inclusive range of valid values of an integer setting.
 type IntRange struct{ Min, Max int64 }
 
-// fromInt is Kafka's type INT with a lower bound, fromLong its type LONG.
-func fromInt(low int64) IntRange { return IntRange{low, math.MaxInt32} }
+// intAtLeast returns the range of Kafka's type INT with a lower bound. longAtLeast is the
+// equivalent for type LONG.
+func intAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt32} }
 
-func fromLong(low int64) IntRange { return IntRange{low, math.MaxInt64} }
+func longAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt64} }
 
-// parseWhole reads a whole number as Kafka does (ConfigDef.parseType): decimal
-// digits, no unit, no separators.
-func parseWhole(text string, r IntRange) (int64, error) {
+// parseInteger parses an integer as Kafka does (ConfigDef.parseType): decimal digits without a unit
+// or separators. The value must be within r.
+func parseInteger(text string, r IntRange) (int64, error) {
 	v, err := strconv.ParseInt(text, 10, 64)
 	if plain := quantity.StripSeparators(text); plain != text {
 		return 0, fmt.Errorf("%q has its digits in groups; write %s", text, plain)
@@ -41,7 +42,7 @@ func parseWhole(text string, r IntRange) (int64, error) {
 	}
 }
 
-// ScaleDuration is v periods of length unit; Forever where that is longer than time.
+// ScaleDuration returns v times unit, or Forever if the product overflows.
 func ScaleDuration(v int64, unit time.Duration) time.Duration {
 	if v > int64(quantity.Forever/unit) {
 		return quantity.Forever
@@ -49,10 +50,10 @@ func ScaleDuration(v int64, unit time.Duration) time.Duration {
 	return time.Duration(v) * unit
 }
 
-// wholly stores a whole number through store.
-func wholly(r IntRange, store func(v int64)) Binding {
+// bindIntFunc returns a Binding that parses an integer within r and passes it to store.
+func bindIntFunc(r IntRange, store func(v int64)) Binding {
 	return Binding{Set: func(text string) error {
-		v, err := parseWhole(text, r)
+		v, err := parseInteger(text, r)
 		if err != nil {
 			return err
 		}
@@ -61,16 +62,16 @@ func wholly(r IntRange, store func(v int64)) Binding {
 	}}
 }
 
-// BindInt is a whole number that is used as it stands there.
+// BindInt binds an integer setting to field without conversion.
 func BindInt[T ~int | ~int64](r IntRange, field *T) Binding {
-	rule := wholly(r, func(v int64) { *field = T(v) })
+	rule := bindIntFunc(r, func(v int64) { *field = T(v) })
 	rule.Get = func() string { return strconv.FormatInt(int64(*field), 10) }
 	return rule
 }
 
-// lasting is a time in units of its own.
-func lasting(r IntRange, unit time.Duration, field *time.Duration) Binding {
-	rule := wholly(r, func(v int64) { *field = ScaleDuration(v, unit) })
+// bindDuration binds an integer setting that counts the given time unit to a duration field.
+func bindDuration(r IntRange, unit time.Duration, field *time.Duration) Binding {
+	rule := bindIntFunc(r, func(v int64) { *field = ScaleDuration(v, unit) })
 	rule.Get = func() string {
 		if *field == quantity.Forever {
 			return MaxLong
@@ -80,10 +81,13 @@ func lasting(r IntRange, unit time.Duration, field *time.Duration) Binding {
 	return rule
 }
 
-// millis is a time in milliseconds.
-func millis(r IntRange, field *time.Duration) Binding { return lasting(r, time.Millisecond, field) }
+// bindMillis binds a setting in milliseconds to a duration field.
+func bindMillis(r IntRange, field *time.Duration) Binding {
+	return bindDuration(r, time.Millisecond, field)
+}
 
-// BindBool is a boolean, true or false in any case, as Kafka reads it.
+// BindBool binds a boolean setting to field. Like Kafka, it accepts true and false in any letter
+// case.
 func BindBool(field *bool) Binding {
 	return Binding{Get: func() string { return strconv.FormatBool(*field) }, Set: func(text string) error {
 		switch strings.ToLower(text) {
@@ -98,9 +102,8 @@ func BindBool(field *bool) Binding {
 	}}
 }
 
-// oneOf is one of a few words, exactly as Kafka spells them; store gets
-// the word's index.
-func oneOf(words []string, store func(i int)) Binding {
+// bindEnum returns a Binding that accepts exactly one of words and passes its index to store.
+func bindEnum(words []string, store func(i int)) Binding {
 	return Binding{Set: func(text string) error {
 		if i := slices.Index(words, text); i >= 0 {
 			store(i)
@@ -110,8 +113,8 @@ func oneOf(words []string, store func(i int)) Binding {
 	}}
 }
 
-// unlimited is a limit of which -1 says that there is none.
-func unlimited[T ~int64](field *T, limit Binding) Binding {
+// bindOptionalLimit wraps the Binding of a limit so that -1 means unlimited.
+func bindOptionalLimit[T ~int64](field *T, limit Binding) Binding {
 	return Binding{
 		Set: func(text string) error {
 			err := limit.Set(text)
@@ -129,11 +132,12 @@ func unlimited[T ~int64](field *T, limit Binding) Binding {
 	}
 }
 
-// anyName is a setting that switches something on by giving it a name; without says what there is else.
-func anyName(field *bool, without string) Binding {
+// bindNameAsFlag binds a setting that enables a feature when it is set to any non-empty name.
+// whenOmitted describes the alternative for the error message.
+func bindNameAsFlag(field *bool, whenOmitted string) Binding {
 	return Binding{Set: func(text string) error {
 		if text == "" {
-			return errors.New("it must not be empty; leave it out for " + without)
+			return errors.New("it must not be empty; leave it out for " + whenOmitted)
 		}
 		*field = true
 		return nil

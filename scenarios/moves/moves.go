@@ -1,100 +1,103 @@
-// Package moves chooses where replicas go when partitions are reassigned: as few move as it takes
-// to empty some brokers and to even out the others, and no partition is in fewer racks for it.
+// Package moves plans partition reassignments. It moves as few replicas as needed to drain some
+// brokers and balance the others, and never reduces the number of racks that a partition spans.
 //
-// Kafka itself chooses nothing here. Its tool proposes a new placement of everything, which copies
-// far more; operators use planners that move little, such as Cruise Control.
+// Kafka does not plan such moves itself. Its reassignment tool proposes a completely new placement,
+// which copies far more data, so operators use planners that minimize movement, such as Cruise
+// Control.
 package moves
 
 import "slices"
 
-// An ID is the number of a broker, from 1.
-type ID interface{ ~int | ~int32 }
+// A BrokerID identifies a broker. IDs start at 1.
+type BrokerID interface{ ~int | ~int32 }
 
-// An Order says which brokers are to have the replicas.
-type Order struct {
-	Racks []string // of broker 1, 2, …
-	Onto  []int    // every replica ends on one of them; they are no fewer than a partition has
-	Fill  []int    // those of them that take replicas from the others, until they have their share
+// A Request specifies the brokers that should hold the replicas after a reassignment.
+type Request struct {
+	Racks         []string // rack of each broker, indexed by broker ID minus 1
+	TargetBrokers []int    // brokers that may hold replicas; at least as many as the replication factor
+	BrokersToFill []int    // target brokers that receive replicas from the others until balanced
 }
 
-// Plan returns the new replicas of each partition, preferred leader first, and nil for those that
-// stay. Partitions of a topic follow each other, and topics has the topic of each; a partition
-// without replicas is left out.
-func Plan[B ID](placed [][]B, topics []int, order Order) [][]B {
-	brokers := len(order.Racks) + 1
-	p := planner[B]{Order: order, all: make([]int, brokers), topic: make([]int, brokers), leads: make([]int, brokers)}
-	next := make([][]B, len(placed))
-	for i, replicas := range placed {
+// Plan returns the new replicas of each partition, preferred leader first, or nil for a partition
+// that does not change. topics holds the topic of each partition, and the partitions of a topic
+// must be adjacent. Partitions without replicas are skipped.
+func Plan[B BrokerID](assignments [][]B, topics []int, request Request) [][]B {
+	brokers := len(request.Racks) + 1
+	p := planner[B]{Request: request, replicaCounts: make([]int, brokers), topicReplicaCounts: make([]int, brokers), leaderCounts: make([]int, brokers)}
+	next := make([][]B, len(assignments))
+	for i, replicas := range assignments {
 		next[i] = slices.Clone(replicas)
 		for _, b := range replicas {
-			p.all[b]++
+			p.replicaCounts[b]++
 		}
 		if len(replicas) > 0 {
-			p.leads[replicas[0]]++
+			p.leaderCounts[replicas[0]]++
 		}
 	}
 	for from, to := 0, 0; from < len(next); from = to {
 		for to < len(next) && topics[to] == topics[from] {
 			to++
 		}
-		p.spread(next[from:to])
+		p.rebalanceTopic(next[from:to])
 	}
 	for i, replicas := range next {
-		if slices.Equal(replicas, placed[i]) {
+		if slices.Equal(replicas, assignments[i]) {
 			next[i] = nil
 			continue
 		}
-		p.leads[placed[i][0]]--
-		first := slices.MinFunc(replicas, func(a, b B) int { return p.leads[a] - p.leads[b] })
-		replicas[slices.Index(replicas, first)], replicas[0] = replicas[0], first
-		p.leads[first]++
+		p.leaderCounts[assignments[i][0]]--
+		leader := slices.MinFunc(replicas, func(a, b B) int { return p.leaderCounts[a] - p.leaderCounts[b] })
+		replicas[slices.Index(replicas, leader)], replicas[0] = replicas[0], leader
+		p.leaderCounts[leader]++
 	}
 	return next
 }
 
-// A planner counts, by broker, replicas of all topics and of the one at hand, and preferred leaders.
-type planner[B ID] struct {
-	Order
-	all, topic, leads []int
+// A planner tracks, per broker, the number of replicas of all topics, replicas of the current
+// topic, and preferred leaders.
+type planner[B BrokerID] struct {
+	Request
+	replicaCounts, topicReplicaCounts, leaderCounts []int
 }
 
-// spread moves the replicas of one topic.
-func (p *planner[B]) spread(partitions [][]B) {
-	clear(p.topic)
+// rebalanceTopic moves the replicas of one topic onto the target brokers and balances them.
+func (p *planner[B]) rebalanceTopic(partitions [][]B) {
+	clear(p.topicReplicaCounts)
 	total := 0
 	for _, replicas := range partitions {
 		total += len(replicas)
 		for _, b := range replicas {
-			p.topic[b]++
+			p.topicReplicaCounts[b]++
 		}
 	}
 	for _, replicas := range partitions {
 		for i, b := range replicas {
-			if !slices.Contains(p.Onto, int(b)) {
-				p.move(replicas, i, p.best(replicas, i, p.Onto))
+			if !slices.Contains(p.TargetBrokers, int(b)) {
+				p.move(replicas, i, p.pickDestination(replicas, i, p.TargetBrokers))
 			}
 		}
 	}
-	mean := float64(total) / float64(len(p.Onto))
+	mean := float64(total) / float64(len(p.TargetBrokers))
 	for _, replicas := range partitions {
 		for range replicas {
-			if !p.even(replicas, mean) {
+			if !p.moveToBalance(replicas, mean) {
 				break
 			}
 		}
 	}
 }
 
-// even moves one replica of a partition from the fullest broker that can spare it to one that lacks its share.
-func (p *planner[B]) even(replicas []B, mean float64) (moved bool) {
+// moveToBalance moves one replica of a partition from the most loaded broker that is above the mean
+// to a broker below it.
+func (p *planner[B]) moveToBalance(replicas []B, mean float64) (moved bool) {
 	at, to := -1, B(0)
 	for i, from := range replicas {
-		b := p.best(replicas, i, p.Fill)
-		if b == 0 || p.neighbours(replicas, i, b) > p.neighbours(replicas, i, from) || float64(p.topic[from]) <= mean || float64(p.topic[b]) >= mean {
+		b := p.pickDestination(replicas, i, p.BrokersToFill)
+		if b == 0 || p.replicasInSameRack(replicas, i, b) > p.replicasInSameRack(replicas, i, from) || float64(p.topicReplicaCounts[from]) <= mean || float64(p.topicReplicaCounts[b]) >= mean {
 			continue
 		}
-		gains := p.topic[from]-p.topic[b] > 1 || p.all[from]-p.all[b] > 1
-		if gains && (at < 0 || p.fuller(from, replicas[at])) {
+		improvesBalance := p.topicReplicaCounts[from]-p.topicReplicaCounts[b] > 1 || p.replicaCounts[from]-p.replicaCounts[b] > 1
+		if improvesBalance && (at < 0 || p.hasMoreReplicas(from, replicas[at])) {
 			at, to = i, b
 		}
 	}
@@ -104,28 +107,29 @@ func (p *planner[B]) even(replicas []B, mean float64) (moved bool) {
 	return at >= 0
 }
 
-// best is who of some brokers takes the place of a replica: in the rack with the fewest others, the emptiest. 0: all
-// of them have one already.
-func (p *planner[B]) best(replicas []B, i int, among []int) (best B) {
-	least := len(replicas)
-	for _, id := range among {
+// pickDestination returns the candidate broker that should take over replica i. It prefers the rack
+// with the fewest other replicas, then the least loaded broker. It returns 0 if every candidate
+// already has a replica of the partition.
+func (p *planner[B]) pickDestination(replicas []B, i int, candidates []int) (best B) {
+	fewestInRack := len(replicas)
+	for _, id := range candidates {
 		b := B(id)
 		if slices.Contains(replicas, b) {
 			continue
 		}
-		if n := p.neighbours(replicas, i, b); n < least || n == least && p.fuller(best, b) {
-			best, least = b, n
+		if n := p.replicasInSameRack(replicas, i, b); n < fewestInRack || n == fewestInRack && p.hasMoreReplicas(best, b) {
+			best, fewestInRack = b, n
 		}
 	}
 	return best
 }
 
-func (p *planner[B]) fuller(a, b B) bool {
-	return p.topic[a] > p.topic[b] || p.topic[a] == p.topic[b] && p.all[a] > p.all[b]
+func (p *planner[B]) hasMoreReplicas(a, b B) bool {
+	return p.topicReplicaCounts[a] > p.topicReplicaCounts[b] || p.topicReplicaCounts[a] == p.topicReplicaCounts[b] && p.replicaCounts[a] > p.replicaCounts[b]
 }
 
-// neighbours is how many replicas but the i-th stand in a broker's rack.
-func (p *planner[B]) neighbours(replicas []B, i int, b B) (n int) {
+// replicasInSameRack returns how many replicas other than replica i are in the rack of broker b.
+func (p *planner[B]) replicasInSameRack(replicas []B, i int, b B) (n int) {
 	for k, other := range replicas {
 		if k != i && p.Racks[other-1] == p.Racks[b-1] {
 			n++
@@ -135,9 +139,9 @@ func (p *planner[B]) neighbours(replicas []B, i int, b B) (n int) {
 }
 
 func (p *planner[B]) move(replicas []B, i int, to B) {
-	p.all[replicas[i]]--
-	p.topic[replicas[i]]--
-	p.all[to]++
-	p.topic[to]++
+	p.replicaCounts[replicas[i]]--
+	p.topicReplicaCounts[replicas[i]]--
+	p.replicaCounts[to]++
+	p.topicReplicaCounts[to]++
 	replicas[i] = to
 }

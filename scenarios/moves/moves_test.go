@@ -5,64 +5,64 @@ import (
 	"testing"
 )
 
-// inTurn places replicas on brokers 1 to n, one after the other.
-func inTurn(partitions, copies, brokers int) (placed [][]int) {
+// placeRoundRobin assigns replicas to brokers 1 to brokers in round-robin order.
+func placeRoundRobin(partitions, replicationFactor, brokers int) (assignments [][]int) {
 	for p := range partitions {
 		var replicas []int
-		for k := range copies {
+		for k := range replicationFactor {
 			replicas = append(replicas, (p+k)%brokers+1)
 		}
-		placed = append(placed, replicas)
+		assignments = append(assignments, replicas)
 	}
-	return placed
+	return assignments
 }
 
-func TestPlansMoveLittleAndEndEven(t *testing.T) {
+func TestPlanMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 	t.Parallel()
 	zones := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c"}
 	for name, c := range map[string]struct {
-		order        Order
-		from, copied int // brokers; replicas of the 108
-		topicEach    bool
+		request               Request
+		initialBrokers, moved int // maxMoved is out of 108 replicas
+		oneTopicPerPartition  bool
 	}{
-		"to other brokers":   {Order{make([]string, 6), []int{4, 5, 6}, []int{4, 5, 6}}, 3, 108, false},
-		"one more":           {Order{make([]string, 4), []int{1, 2, 3, 4}, []int{4}}, 3, 27, false},
-		"one more in a zone": {Order{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, false},
-		"of small topics":    {Order{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, true},
-		"one less":           {Order{make([]string, 4), []int{1, 2, 3}, nil}, 4, 27, false},
-		"where they are":     {Order{zones, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 6}}, 6, 0, false},
+		"to other brokers":   {Request{make([]string, 6), []int{4, 5, 6}, []int{4, 5, 6}}, 3, 108, false},
+		"one more":           {Request{make([]string, 4), []int{1, 2, 3, 4}, []int{4}}, 3, 27, false},
+		"one more in a zone": {Request{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, false},
+		"of small topics":    {Request{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, true},
+		"one less":           {Request{make([]string, 4), []int{1, 2, 3}, nil}, 4, 27, false},
+		"where they are":     {Request{zones, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 6}}, 6, 0, false},
 	} {
-		placed, topics := inTurn(36, 3, c.from), make([]int, 36)
-		for p := 0; c.topicEach && p < len(topics); p++ {
+		assignments, topics := placeRoundRobin(36, 3, c.initialBrokers), make([]int, 36)
+		for p := 0; c.oneTopicPerPartition && p < len(topics); p++ {
 			topics[p] = p
 		}
-		has, leads, copied := make([]int, 10), make([]int, 10), 0
-		for p, to := range Plan(placed, topics, c.order) {
+		replicaCounts, leaderCounts, moved := make([]int, 10), make([]int, 10), 0
+		for p, to := range Plan(assignments, topics, c.request) {
 			if to == nil {
-				to = placed[p]
+				to = assignments[p]
 			}
 			racks := map[string]bool{}
-			leads[to[0]]++
+			leaderCounts[to[0]]++
 			for _, b := range to {
-				has[b]++
-				racks[c.order.Racks[b-1]] = true
-				if !slices.Contains(placed[p], b) {
-					copied++
+				replicaCounts[b]++
+				racks[c.request.Racks[b-1]] = true
+				if !slices.Contains(assignments[p], b) {
+					moved++
 				}
 			}
-			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 || c.order.Racks[0] != "" && len(racks) != 3 {
+			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 || c.request.Racks[0] != "" && len(racks) != 3 {
 				t.Errorf("%s: partition %d is on %v", name, p, to)
 			}
 		}
-		// Greedy choices may leave one replica, and two leaders, of what would be even.
-		for _, b := range c.order.Onto {
-			if n := len(c.order.Onto); has[b] < 108/n-1 || has[b] > 108/n+1 || leads[b] < 36/n-2 || leads[b] > 36/n+2 {
-				t.Errorf("%s: brokers have %v and lead %v", name, has[1:], leads[1:])
+		// The greedy algorithm may miss an even distribution by one replica and by two leaders.
+		for _, b := range c.request.TargetBrokers {
+			if n := len(c.request.TargetBrokers); replicaCounts[b] < 108/n-1 || replicaCounts[b] > 108/n+1 || leaderCounts[b] < 36/n-2 || leaderCounts[b] > 36/n+2 {
+				t.Errorf("%s: brokers have %v and lead %v", name, replicaCounts[1:], leaderCounts[1:])
 				break
 			}
 		}
-		if copied > c.copied {
-			t.Errorf("%s: %d replicas are copied, and %d would do", name, copied, c.copied)
+		if moved > c.moved {
+			t.Errorf("%s: %d replicas are copied, and %d would do", name, moved, c.moved)
 		}
 	}
 }

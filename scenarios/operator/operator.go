@@ -1,6 +1,6 @@
-// Package operator is what watches a cluster and repairs it: it holds how things are against how they should be, and
-// takes one step at a time. It has no clock and touches nothing, so that the same one runs a simulated cluster and
-// a real one.
+// Package operator models an operator that monitors and repairs a cluster. It compares the observed
+// state with the desired state and takes one step at a time. It has no clock and no side effects,
+// so the same code can operate a simulated cluster or a real one.
 package operator
 
 import (
@@ -12,247 +12,252 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Every is how often an operator looks.
-const Every = 250 * time.Millisecond
+// PollInterval is how often an operator checks the cluster.
+const PollInterval = 250 * time.Millisecond
 
-// electsEvery is how long it gives an election to show, before it asks for another.
-const electsEvery = 5 * time.Second
+// electionInterval is how long the operator waits for a leader election to take effect before it
+// requests another.
+const electionInterval = 5 * time.Second
 
-// Config is an operator as a scenario has it.
+// Config is the configuration of an operator in a scenario.
 type Config struct {
-	InSync       bool          // it stops a broker only while all serve and no partition is under-replicated
-	Strimzi      bool          `json:",omitempty"` // it restarts brokers by Strimzi's rules, which protect only min.insync.replicas
-	Pause        time.Duration // between one broker's return and the next one's stop, at least
-	ReplaceAfter time.Duration // a broker that is gone for so long gets an empty machine
-	Throttle     unit.ByteRate // of what that one copies
-	LeadersBack  bool          // it elects preferred leaders that are in sync again
-	MostBroken   int           // with more brokers gone it stops and replaces none
+	InSync       bool          // stop a broker only if all brokers are serving and no partition is under-replicated
+	Strimzi      bool          `json:",omitempty"` // restart brokers by Strimzi's rules, which protect only min.insync.replicas
+	Pause        time.Duration // minimum time between one broker's return and the next broker's shutdown
+	ReplaceAfter time.Duration // a broker that is down this long is replaced by an empty one
+	Throttle     unit.ByteRate // replication throttle for a replacement broker
+	LeadersBack  bool          // elect preferred leaders once they are back in sync
+	MostBroken   int           // with more brokers down than this, none is stopped or replaced
 }
 
-// A Broker is how one looks from outside.
-type Broker uint8
+// A BrokerState is the state of a broker as observed from outside.
+type BrokerState uint8
 
-// What a broker may be.
+// Values of BrokerState.
 const (
-	Serving Broker = iota
-	Unready        // its process is there, and starts, stops, is paused or fenced
+	Serving BrokerState = iota
+	Unready             // the process exists but is starting, stopping, paused or fenced
 	Down
-	Removed // from the cluster: nobody misses it
+	Removed // no longer part of the cluster, so not counted as down
 )
 
-// A Sight is the cluster at one look. Partitions are counted of all topics.
-type Sight struct {
-	Brokers                  []Broker // 1, 2, …
+// A ClusterState is a snapshot of the cluster. Its partition counts cover all topics.
+type ClusterState struct {
+	Brokers                  []BrokerState // indexed by broker ID minus 1
 	UnderReplicated, Offline int
-	Misled                   int  // partitions whose preferred leader is in sync and does not lead
-	Copying                  bool // a broker that was replaced runs, and does not have everything yet
+	NonPreferredLeaders      int  // partitions whose preferred leader is in sync but is not the leader
+	IsReplacementSyncing     bool // a replacement broker is running but has not caught up yet
 
-	// The other fields are needed only for Config.Strimzi.
-	Blocked          []bool // by broker: BlocksRestart is true for one of its partitions
-	Voters           []int  // the brokers that are also controllers, from 1
-	ActiveController int    // the voter that leads the quorum; 0 if none does
+	// The remaining fields are needed only for Config.Strimzi.
+	RestartBlocked   []bool // per broker: BlocksRestart is true for one of its partitions
+	Voters           []int  // IDs of the brokers that are also controllers, starting at 1
+	ActiveController int    // ID of the quorum leader; 0 if there is none
 }
 
-// A Verb is what is to be done.
-type Verb uint8
+// An ActionKind is a type of action that an operator can take.
+type ActionKind uint8
 
-// What an operator does.
+// Values of ActionKind.
 const (
-	Wait    Verb = iota
-	Stop         // a broker, in order
-	Start        // it again
-	Replace      // its machine by an empty one
-	Elect        // preferred leaders
-	Finish       // nothing: a rolling restart is through
+	Wait          ActionKind = iota
+	StopBroker               // shut a broker down gracefully
+	StartBroker              // start a stopped broker
+	ReplaceBroker            // replace a broker's instance with an empty one
+	ElectLeaders             // run a preferred leader election
+	FinishRestart            // only signals that a rolling restart is complete
 )
 
-// An Action is a step, and what it is about.
+// An Action is one step that the operator takes, together with its target.
 type Action struct {
-	Verb Verb
-	Of   int // the broker, from 1; Finish: the Roll's ID
+	Kind   ActionKind
+	Target int // broker ID, starting at 1; for FinishRestart, the RollingRestart's ID
 }
 
-// A Roll is a rolling restart that is asked for.
-type Roll struct {
-	ID          int
-	Brokers     []int // from 1
-	Away, Pause time.Duration
+// A RollingRestart is a request to restart brokers one at a time.
+type RollingRestart struct {
+	ID              int
+	Brokers         []int // broker IDs, starting at 1
+	Downtime, Pause time.Duration
 }
 
-// An Entry of the log says what the operator wants, what it sees, and what it does about it.
+// An Entry of the operator log records the operator's goal, the cluster state it observed, and the
+// step it took.
 type Entry struct {
 	At                time.Duration
 	Goal, State, Step string
 }
 
-type phase uint8
+type restartPhase uint8
 
 const (
-	between phase = iota
-	stopping
-	away
-	starting
+	phaseIdle restartPhase = iota
+	phaseStopping
+	phaseDown
+	phaseStarting
 )
 
-// An Operator is one at work.
+// An Operator performs rolling restarts, broker replacements and leader elections for one cluster.
 type Operator struct {
-	Log []Entry // an entry whenever its goal or its step is another one
+	Log []Entry // one entry each time the goal or the step changes
 
-	config   Config
-	rolls    []Roll // the first is under way
-	next     int    // of its brokers, the one that is restarted or will be
-	phase    phase
-	until    time.Duration   // the end of that one's time away, or of the pause before it
-	lastSeen []time.Duration // serving, by broker
-	elects   time.Duration   // when it may again
-	roller   roller          // the state of Strimzi's rules for the first roll
+	config          Config
+	rollingRestarts []RollingRestart // queue of requests; the first is in progress
+	brokerIndex     int              // index of the current or next broker in the rolling restart
+	restartPhase    restartPhase
+	waitUntil       time.Duration   // end of the current broker's downtime, or of the pause before its restart
+	lastServingAt   []time.Duration // per broker, when it was last observed serving
+	nextElectionAt  time.Duration   // earliest time for another preferred leader election
+	roller          roller          // Strimzi's state for the rolling restart in progress
 }
 
-// New returns the operator of a cluster whose brokers all serve at time 0.
+// New returns an operator for a cluster whose brokers are all serving at time 0.
 func New(config Config, brokers int) *Operator {
-	return &Operator{config: config, lastSeen: make([]time.Duration, brokers)}
+	return &Operator{config: config, lastServingAt: make([]time.Duration, brokers)}
 }
 
-// Roll asks for a rolling restart, after those that were asked for before.
-func (o *Operator) Roll(r Roll) {
-	r.Brokers = slices.Clone(r.Brokers) // Strimzi's rules reorder them
-	o.rolls = append(o.rolls, r)
+// RequestRollingRestart queues a rolling restart behind those requested earlier.
+func (o *Operator) RequestRollingRestart(r RollingRestart) {
+	r.Brokers = slices.Clone(r.Brokers) // Strimzi's rules reorder the slice
+	o.rollingRestarts = append(o.rollingRestarts, r)
 }
 
-// Look returns the next step.
-func (o *Operator) Look(now time.Duration, s *Sight) Action {
+// Reconcile returns the next action for the given cluster state, and logs it if the goal or step
+// changed.
+func (o *Operator) Reconcile(now time.Duration, s *ClusterState) Action {
 	action, step := o.decide(now, s)
 	goal := "all brokers serve, all replicas in sync"
-	if len(o.rolls) > 0 {
-		goal = fmt.Sprintf("restart %d brokers", len(o.rolls[0].Brokers))
+	if len(o.rollingRestarts) > 0 {
+		goal = fmt.Sprintf("restart %d brokers", len(o.rollingRestarts[0].Brokers))
 	}
 	if n := len(o.Log); n == 0 || o.Log[n-1].Goal != goal || o.Log[n-1].Step != step {
-		o.Log = append(o.Log, Entry{now, goal, s.words(), step})
+		o.Log = append(o.Log, Entry{now, goal, s.summary(), step})
 	}
-	if action.Verb == Finish {
-		o.rolls, o.next, o.roller = o.rolls[1:], 0, roller{}
+	if action.Kind == FinishRestart {
+		o.rollingRestarts, o.brokerIndex, o.roller = o.rollingRestarts[1:], 0, roller{}
 	}
 	return action
 }
 
-func (o *Operator) decide(now time.Duration, s *Sight) (Action, string) {
-	gone, longest := o.missing(now, s)
-	overdue := longest > 0 && now-o.lastSeen[longest-1] >= o.config.ReplaceAfter
-	if o.phase != between {
-		if action, step := o.restart(now, s); step != "" && (action.Verb != Wait || !overdue) {
+func (o *Operator) decide(now time.Duration, s *ClusterState) (Action, string) {
+	unavailable, longestDown := o.unavailableBrokers(now, s)
+	overdue := longestDown > 0 && now-o.lastServingAt[longestDown-1] >= o.config.ReplaceAfter
+	if o.restartPhase != phaseIdle {
+		if action, step := o.continueRestart(now, s); step != "" && (action.Kind != Wait || !overdue) {
 			return action, step
 		}
 	}
 	switch {
-	case gone > o.config.MostBroken:
+	case unavailable > o.config.MostBroken:
 		return Action{}, fmt.Sprintf("hold: more brokers are gone than max_broken (%d)", o.config.MostBroken)
 	case overdue && s.Offline > 0:
-		return Action{}, fmt.Sprintf("hold: broker %d may have the last copy of an offline partition", longest)
-	case overdue && s.Copying:
+		return Action{}, fmt.Sprintf("hold: broker %d may have the last copy of an offline partition", longestDown)
+	case overdue && s.IsReplacementSyncing:
 		return Action{}, "wait for the last new broker to catch up"
 	case overdue:
-		o.lastSeen[longest-1] = now
-		return Action{Replace, longest}, fmt.Sprintf("replace broker %d", longest)
-	case o.config.LeadersBack && s.Misled > 0 && now >= o.elects && (s.UnderReplicated == 0 || gone > 0):
-		o.elects = now + electsEvery
-		return Action{Verb: Elect}, "move leaders back"
-	case len(o.rolls) > 0:
-		return o.roll(now, s, longest)
-	case gone > 0:
-		return Action{}, waitFor(longest)
+		o.lastServingAt[longestDown-1] = now
+		return Action{ReplaceBroker, longestDown}, fmt.Sprintf("replace broker %d", longestDown)
+	case o.config.LeadersBack && s.NonPreferredLeaders > 0 && now >= o.nextElectionAt && (s.UnderReplicated == 0 || unavailable > 0):
+		o.nextElectionAt = now + electionInterval
+		return Action{Kind: ElectLeaders}, "move leaders back"
+	case len(o.rollingRestarts) > 0:
+		return o.stopNextBroker(now, s, longestDown)
+	case unavailable > 0:
+		return Action{}, stepWaitForBroker(longestDown)
 	case s.UnderReplicated > 0:
-		return Action{}, catchUp
+		return Action{}, stepWaitForReplicas
 	}
 	return Action{}, "nothing"
 }
 
-const catchUp = "wait for replicas to catch up"
+const stepWaitForReplicas = "wait for replicas to catch up"
 
-func waitFor(broker int) string { return fmt.Sprintf("wait for broker %d", broker) }
+func stepWaitForBroker(broker int) string { return fmt.Sprintf("wait for broker %d", broker) }
 
-// missing counts the brokers that do not serve, and names the one that has not for longest; 0: all do.
-func (o *Operator) missing(now time.Duration, s *Sight) (gone, longest int) {
+// unavailableBrokers returns the number of brokers that are not serving, and the ID of the one that
+// has been unavailable longest, or 0 if there is none.
+func (o *Operator) unavailableBrokers(now time.Duration, s *ClusterState) (count, longestDown int) {
 	for i, b := range s.Brokers {
-		if b == Serving || b == Removed || o.phase == away && o.rolls[0].Brokers[o.next] == i+1 {
-			o.lastSeen[i] = now
+		if b == Serving || b == Removed || o.restartPhase == phaseDown && o.rollingRestarts[0].Brokers[o.brokerIndex] == i+1 {
+			o.lastServingAt[i] = now
 			continue
 		}
-		if gone++; longest == 0 || o.lastSeen[i] < o.lastSeen[longest-1] {
-			longest = i + 1
+		if count++; longestDown == 0 || o.lastServingAt[i] < o.lastServingAt[longestDown-1] {
+			longestDown = i + 1
 		}
 	}
-	return gone, longest
+	return count, longestDown
 }
 
-// restart goes on with the broker that it has stopped; without a step that one is back.
-func (o *Operator) restart(now time.Duration, s *Sight) (Action, string) {
-	r := &o.rolls[0]
-	b := r.Brokers[o.next]
-	is := s.Brokers[b-1]
-	if o.phase == stopping && is == Down {
-		o.phase, o.until = away, now+r.Away
+// continueRestart advances the restart of the current broker. It returns an empty step once the
+// broker is back.
+func (o *Operator) continueRestart(now time.Duration, s *ClusterState) (Action, string) {
+	r := &o.rollingRestarts[0]
+	b := r.Brokers[o.brokerIndex]
+	state := s.Brokers[b-1]
+	if o.restartPhase == phaseStopping && state == Down {
+		o.restartPhase, o.waitUntil = phaseDown, now+r.Downtime
 	}
 	step := fmt.Sprintf("restart broker %d", b)
 	switch {
-	case is == Serving || is == Removed:
-		o.phase, o.next, o.until = between, o.next+1, now+max(r.Pause, o.config.Pause)
+	case state == Serving || state == Removed:
+		o.restartPhase, o.brokerIndex, o.waitUntil = phaseIdle, o.brokerIndex+1, now+max(r.Pause, o.config.Pause)
 		return Action{}, ""
-	case o.phase == away && now >= o.until:
-		o.phase = starting
-		return Action{Start, b}, step
+	case o.restartPhase == phaseDown && now >= o.waitUntil:
+		o.restartPhase = phaseStarting
+		return Action{StartBroker, b}, step
 	}
 	return Action{}, step
 }
 
-// roll stops the next broker when it may.
-func (o *Operator) roll(now time.Duration, s *Sight, gone int) (Action, string) {
-	r := &o.rolls[0]
-	for o.next < len(r.Brokers) && s.Brokers[r.Brokers[o.next]-1] == Removed {
-		o.next++
+// stopNextBroker stops the next broker of the rolling restart as soon as that is allowed.
+func (o *Operator) stopNextBroker(now time.Duration, s *ClusterState, unavailableBroker int) (Action, string) {
+	r := &o.rollingRestarts[0]
+	for o.brokerIndex < len(r.Brokers) && s.Brokers[r.Brokers[o.brokerIndex]-1] == Removed {
+		o.brokerIndex++
 	}
-	last := o.next == len(r.Brokers)
+	allRestarted := o.brokerIndex == len(r.Brokers)
 	switch {
-	case o.config.InSync && gone > 0:
-		return Action{}, waitFor(gone)
-	case (o.config.InSync || last) && s.UnderReplicated > 0:
-		return Action{}, catchUp
-	case last:
-		return Action{Finish, r.ID}, "done"
-	case now < o.until:
+	case o.config.InSync && unavailableBroker > 0:
+		return Action{}, stepWaitForBroker(unavailableBroker)
+	case (o.config.InSync || allRestarted) && s.UnderReplicated > 0:
+		return Action{}, stepWaitForReplicas
+	case allRestarted:
+		return Action{FinishRestart, r.ID}, "done"
+	case now < o.waitUntil:
 		return Action{}, "pause"
 	case o.config.Strimzi:
 		return o.rollLikeStrimzi(now, s)
 	}
-	b := r.Brokers[o.next]
+	b := r.Brokers[o.brokerIndex]
 	if s.Brokers[b-1] != Serving {
-		return Action{}, waitFor(b)
+		return Action{}, stepWaitForBroker(b)
 	}
-	o.phase = stopping
-	return Action{Stop, b}, fmt.Sprintf("restart broker %d", b)
+	o.restartPhase = phaseStopping
+	return Action{StopBroker, b}, fmt.Sprintf("restart broker %d", b)
 }
 
-// words say what is amiss.
-func (s *Sight) words() string {
-	gone := 0
+// summary describes the cluster's problems for the operator's log.
+func (s *ClusterState) summary() string {
+	unavailable := 0
 	for _, b := range s.Brokers {
 		if b == Unready || b == Down {
-			gone++
+			unavailable++
 		}
 	}
-	var amiss []string
+	var issues []string
 	for _, x := range []struct {
-		n         int
-		noun, how string
-	}{{gone, "broker", "gone"}, {s.Offline, "partition", "offline"}, {s.UnderReplicated, "partition", "under-replicated"}, {s.Misled, "leader", "displaced"}} {
+		n               int
+		noun, condition string
+	}{{unavailable, "broker", "gone"}, {s.Offline, "partition", "offline"}, {s.UnderReplicated, "partition", "under-replicated"}, {s.NonPreferredLeaders, "leader", "displaced"}} {
 		if x.n > 1 {
 			x.noun += "s"
 		}
 		if x.n > 0 {
-			amiss = append(amiss, fmt.Sprintf("%d %s %s", x.n, x.noun, x.how))
+			issues = append(issues, fmt.Sprintf("%d %s %s", x.n, x.noun, x.condition))
 		}
 	}
-	if len(amiss) == 0 {
+	if len(issues) == 0 {
 		return "all is well"
 	}
-	return strings.Join(amiss, ", ")
+	return strings.Join(issues, ", ")
 }

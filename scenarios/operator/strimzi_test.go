@@ -15,10 +15,10 @@ func TestBlocksRestart(t *testing.T) {
 		inISR, want           bool
 	}{
 		{3, 3, 2, true, false},
-		{3, 2, 1, true, false}, // under-replicated, but above the minimum
+		{3, 2, 1, true, false}, // under-replicated, but above min.insync.replicas
 		{3, 2, 2, true, true},
 		{3, 2, 2, false, false},
-		{3, 1, 2, false, true}, // the broker may be the first to catch up
+		{3, 1, 2, false, true}, // the out-of-sync broker may be the first to catch up
 		{2, 2, 2, true, false},
 		{1, 0, 1, false, false},
 	} {
@@ -28,33 +28,34 @@ func TestBlocksRestart(t *testing.T) {
 	}
 }
 
-// A strimziCluster has four brokers. A restarted broker serves after 10 s.
+// A strimziCluster is a fake cluster of four brokers. A restarted broker is serving again after 10
+// s.
 type strimziCluster struct {
-	voters       []int
-	active       int
-	downUntil    [4]time.Duration
-	blockedUntil [4]time.Duration
+	voters           []int
+	activeController int
+	downUntil        [4]time.Duration
+	blockedUntil     [4]time.Duration
 }
 
-// stops returns when the operator stops each broker.
-func (c strimziCluster) stops() (steps []string) {
+// recordBrokerStops runs a rolling restart and returns when the operator stops each broker.
+func (c strimziCluster) recordBrokerStops() (steps []string) {
 	o := New(Config{Strimzi: true, ReplaceAfter: math.MaxInt64, MostBroken: 4}, 4)
-	o.Roll(Roll{Brokers: []int{1, 2, 3, 4}})
-	for now := time.Duration(0); now < 20*time.Minute; now += Every {
-		s := &Sight{Brokers: make([]Broker, 4), Blocked: make([]bool, 4), Voters: c.voters, ActiveController: c.active, UnderReplicated: 1}
+	o.RequestRollingRestart(RollingRestart{Brokers: []int{1, 2, 3, 4}})
+	for now := time.Duration(0); now < 20*time.Minute; now += PollInterval {
+		s := &ClusterState{Brokers: make([]BrokerState, 4), RestartBlocked: make([]bool, 4), Voters: c.voters, ActiveController: c.activeController, UnderReplicated: 1}
 		for b := range s.Brokers {
-			if s.Blocked[b] = now < c.blockedUntil[b]; now < c.downUntil[b] {
+			if s.RestartBlocked[b] = now < c.blockedUntil[b]; now < c.downUntil[b] {
 				s.Brokers[b] = Down
 			}
 		}
-		if a := o.Look(now, s); a.Verb == Stop {
-			c.downUntil[a.Of-1], steps = now+10*time.Second, append(steps, fmt.Sprint(a.Of, " at ", now))
+		if a := o.Reconcile(now, s); a.Kind == StopBroker {
+			c.downUntil[a.Target-1], steps = now+10*time.Second, append(steps, fmt.Sprint(a.Target, " at ", now))
 		}
 	}
 	return steps
 }
 
-func TestStrimziOrder(t *testing.T) {
+func TestStrimziRestartOrder(t *testing.T) {
 	t.Parallel()
 	type until = [4]time.Duration
 	for name, c := range map[string]struct {
@@ -63,17 +64,17 @@ func TestStrimziOrder(t *testing.T) {
 	}{
 		"ignores under-replication": {strimziCluster{}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 30s"}},
 		"skips a blocked broker":    {strimziCluster{blockedUntil: until{1: 15 * time.Second}}, []string{"1 at 0s", "3 at 10s", "4 at 20s", "2 at 30s"}},
-		// Attempts are 0.25 s, 0.75 s, ... 15.75 s and 31.75 s after the first.
+		// Retries happen 0.25 s, 0.75 s, ... 15.75 s and 31.75 s after the first attempt.
 		"backs off": {strimziCluster{blockedUntil: until{3: 50 * time.Second}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 1m1.75s"}},
 		// The tenth attempt is at 30 s + 127.75 s.
 		"waits for the next reconciliation": {strimziCluster{blockedUntil: until{3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 4m0s"}},
 		"gives up on two brokers":           {strimziCluster{blockedUntil: until{2: 3 * time.Minute, 3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 4m0s", "4 at 4m10s"}},
 		"unready first":                     {strimziCluster{downUntil: until{2: time.Minute}}, []string{"3 at 1m0s", "1 at 1m10s", "2 at 1m20s", "4 at 1m30s"}},
 		"readiness timeout":                 {strimziCluster{downUntil: until{2: 7 * time.Minute}}, []string{"1 at 5m0s", "2 at 5m10s", "4 at 5m20s", "3 at 7m0s"}},
-		"controllers first, active last":    {strimziCluster{voters: []int{2, 3, 4}, active: 2}, []string{"3 at 0s", "4 at 10s", "2 at 20s", "1 at 30s"}},
-		"keeps the quorum":                  {strimziCluster{voters: []int{1, 2, 3}, active: 1, downUntil: until{2: 7 * time.Minute}}, []string{"3 at 7m0s", "2 at 7m10s", "1 at 7m20s", "4 at 7m30s"}},
+		"controllers first, active last":    {strimziCluster{voters: []int{2, 3, 4}, activeController: 2}, []string{"3 at 0s", "4 at 10s", "2 at 20s", "1 at 30s"}},
+		"keeps the quorum":                  {strimziCluster{voters: []int{1, 2, 3}, activeController: 1, downUntil: until{2: 7 * time.Minute}}, []string{"3 at 7m0s", "2 at 7m10s", "1 at 7m20s", "4 at 7m30s"}},
 	} {
-		if got := c.cluster.stops(); !slices.Equal(got, c.want) {
+		if got := c.cluster.recordBrokerStops(); !slices.Equal(got, c.want) {
 			t.Errorf("%s: stops %q, want %q", name, got, c.want)
 		}
 	}

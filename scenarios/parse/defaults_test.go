@@ -11,8 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// plentiful has a map of each kind that the language knows, with no more keys than it needs.
-const plentiful = `scenario: plentiful
+// allSectionsScenario contains each kind of map in the scenario format, with only the required
+// keys.
+const allSectionsScenario = `scenario: plentiful
 duration: 10 min
 cluster: {brokers: 6, racks: 3}
 topics:
@@ -37,85 +38,87 @@ faults:
   - {process: exponential, mtbf: 4000 h, each: machine, kind: machine_loss, duration: 10 min}
 `
 
-// What is said by default changes nothing: neither what a scenario means, nor what can run it, nor what is
-// warned of.
-func TestSayingADefaultChangesNothing(t *testing.T) {
-	effort.Slow(t)
+// Setting a key to its default must not change the hash, the unsupported features or the warnings.
+func TestExplicitDefaultsDoNotChangeSpec(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	said := 0
-	for name, text := range map[string]string{"plentiful": plentiful, "two clusters": twoClusters(t)} {
-		before := allOf(mustParse(t, text))
-		defaults := defaultsOf(text)
-		for _, place := range []kafkaconfig.Scope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
-			path := map[kafkaconfig.Scope]string{kafkaconfig.BrokerScope: "cluster", kafkaconfig.TopicScope: "topics.events", kafkaconfig.ProducerScope: "producers.web", kafkaconfig.ConsumerScope: "consumers.plain"}[place]
-			for _, rule := range place.Table().Rules() {
+	checked := 0
+	for name, text := range map[string]string{"plentiful": allSectionsScenario, "two clusters": twoClustersScenario(t)} {
+		before := hashAndMessages(mustParse(t, text))
+		defaults := documentedDefaults(text)
+		for _, scope := range []kafkaconfig.Scope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
+			path := map[kafkaconfig.Scope]string{kafkaconfig.BrokerScope: "cluster", kafkaconfig.TopicScope: "topics.events", kafkaconfig.ProducerScope: "producers.web", kafkaconfig.ConsumerScope: "consumers.plain"}[scope]
+			for _, rule := range scope.Table().Rules() {
 				defaults[path+".config."+rule.Name] = rule.Default
 			}
 		}
-		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // the rules of synonyms have no default of their own
-		// Said alone it is the longest wait too (CommonClientConfigs.postProcessReconnectBackoffConfigs).
+		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // rules for synonyms have no default of their own
+		// If only reconnect.backoff.ms is set, it also becomes the maximum backoff
+		// (CommonClientConfigs.postProcessReconnectBackoffConfigs).
 		delete(defaults, "producers.web.config.reconnect.backoff.ms")
 		delete(defaults, "consumers.plain.config.reconnect.backoff.ms")
 		for path, value := range defaults {
 			spec, problems := Scenario("test.yaml", []byte(text), Options{Overrides: []scenario.Override{{Path: path, Value: value}}})
-			if len(problems) > 0 { // it does not go with the other keys, or is told in words
+			if len(problems) > 0 { // the default conflicts with other keys, or is documented as prose
 				continue
 			}
-			said++
-			if got := allOf(spec); got != before {
+			checked++
+			if got := hashAndMessages(spec); got != before {
 				t.Errorf("%s: %s=%s is another scenario:\n%s\nwithout it:\n%s", name, path, value, got, before)
 			}
 		}
 	}
-	if said < 200 {
-		t.Errorf("only %d defaults could be said", said)
+	if checked < 200 {
+		t.Errorf("only %d defaults could be said", checked)
 	}
 }
 
-// allOf is all that a spec says of a scenario, but where it stands.
-func allOf(s *scenario.Spec) string {
-	var said []string
+// hashAndMessages returns the hash of a Spec and its warnings and unsupported features, without
+// positions.
+func hashAndMessages(s *scenario.Spec) string {
+	var messages []string
 	for _, p := range append(s.Unsupported, s.Warnings...) {
-		said = append(said, p.Message)
+		messages = append(messages, p.Message)
 	}
-	return s.SHA256 + "\n" + strings.Join(said, "\n")
+	return s.SHA256 + "\n" + strings.Join(messages, "\n")
 }
 
-// defaultsOf are the keys that a scenario leaves out and whose description ends with a default.
-func defaultsOf(text string) map[string]string {
+// documentedDefaults returns, by override path, the default of each key that the scenario omits and
+// whose description ends with a default.
+func documentedDefaults(text string) map[string]string {
 	all := map[string]string{}
-	var walk func(at *schema, n *node, path string)
-	walk = func(at *schema, n *node, path string) {
+	var walk func(current *jsonSchema, n *node, path string)
+	walk = func(current *jsonSchema, n *node, path string) {
 		for _, e := range n.entries {
-			if p := at.property(e.key); p != nil {
+			if p := current.property(e.key); p != nil {
 				walk(p, e.value, path+e.key+".")
 			}
 		}
 		for i, item := range n.items {
-			name := item.nameOf()
+			name := item.entryName()
 			if name == "" {
 				name = quantity.FormatInt(int64(i))
 			}
-			walk(at, item, path+name+".")
+			walk(current, item, path+name+".")
 		}
 		if n.kind != mapNode {
 			return
 		}
 		if kind := n.get("kind"); kind != nil {
-			of, _ := autoscale.Find(kind.text)
-			for _, k := range of.Keys {
-				if n.get(k.Name) == nil && k.Standard != "" && !k.OfBehavior() { // where there is none, the rules are others
-					all[path+k.Name] = k.Standard
+			kindInfo, _ := autoscale.FindKind(kind.text)
+			for _, k := range kindInfo.Keys {
+				if n.get(k.Name) == nil && k.Default != "" && !k.IsBehaviorKey() { // setting a behavior parameter changes the scaling rules
+					all[path+k.Name] = k.Default
 				}
 			}
 		}
-		for _, key := range at.keys() {
-			doc := at.property(key).Description
+		for _, key := range current.propertyNames() {
+			doc := current.property(key).Description
 			if i := strings.LastIndex(doc, "; "); i >= 0 && n.get(key) == nil && key != "from" && all[path+key] == "" {
 				all[path+key] = doc[i+2:]
 			}
 		}
 	}
-	walk(scenarioShape(&fileScenario{}).schema(), loadYAML(&reader{}, []byte(text), place{}), "")
+	walk(scenarioSchema(&rawScenario{}).toJSONSchema(), loadYAML(&parser{}, []byte(text), position{}), "")
 	return all
 }

@@ -2,9 +2,9 @@ package parse
 
 import "strconv"
 
-// Paths are the values of a scenario's file as an Override names them, in the order of the file.
+// Paths returns the override path of every leaf value in a scenario file, in file order.
 func Paths(source []byte) []string {
-	root := loadYAML(&reader{}, source, place{})
+	root := loadYAML(&parser{}, source, position{})
 	if root == nil {
 		return nil
 	}
@@ -15,7 +15,7 @@ func Paths(source []byte) []string {
 			walk(e.value, path+e.key+".")
 		}
 		for i, item := range n.items {
-			name := item.nameOf()
+			name := item.entryName()
 			if name == "" {
 				name = strconv.Itoa(i)
 			}

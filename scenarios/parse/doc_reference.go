@@ -12,49 +12,50 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Reference tells in Markdown what may stand at a path of a scenario file, as in faults.kind; of the
-// whole file where the path is empty. It is made from the tables that the parser reads files with.
+// Reference returns the Markdown documentation of the keys at a path of a scenario file, such as
+// faults.kind. An empty path selects the whole file. The text is generated from the parser's own
+// key tables.
 func Reference(path string) (string, error) {
-	at, doc := scenarioShape(&fileScenario{}).schema(), ""
+	current, doc := scenarioSchema(&rawScenario{}).toJSONSchema(), ""
 	walked := ""
 	for key := range strings.SplitSeq(path, ".") {
 		if path == "" {
 			break
 		}
-		next := at.property(key)
+		next := current.property(key)
 		if next == nil {
-			known := at.keys()
+			known := current.propertyNames()
 			if len(known) == 0 {
 				return "", fmt.Errorf("%s has no keys below it", strings.TrimSuffix(walked, "."))
 			}
 			return "", fmt.Errorf("there is no key %s%s; %s", walked, key, didYouMean(key, known, "known keys"))
 		}
-		at, doc = next, next.Description
+		current, doc = next, next.Description
 		walked += key + "."
 	}
 	var out strings.Builder
 	if doc != "" {
-		fmt.Fprintf(&out, "`%s`: %s\n\nValue: %s\n", path, doc, at.words())
+		fmt.Fprintf(&out, "`%s`: %s\n\nValue: %s\n", path, doc, current.describeType())
 	}
-	at.sections(&out, path)
-	out.WriteString(particulars(path))
+	current.writeKeyTables(&out, path)
+	out.WriteString(referenceAppendix(path))
 	return strings.TrimLeft(out.String(), "\n"), nil
 }
 
-// forms are the schema and its alternatives, those of a list's entries among them.
-func (s *schema) forms() []*schema {
-	all := []*schema{s}
-	for _, one := range s.OneOf {
-		all = append(all, one.forms()...)
+// variants returns the schema and, recursively, its alternatives and the schemas of its list items.
+func (s *jsonSchema) variants() []*jsonSchema {
+	all := []*jsonSchema{s}
+	for _, variant := range s.OneOf {
+		all = append(all, variant.variants()...)
 	}
 	if s.Items != nil {
-		all = append(all, s.Items.forms()...)
+		all = append(all, s.Items.variants()...)
 	}
 	return all
 }
 
-func (s *schema) property(key string) *schema {
-	for _, f := range s.forms() {
+func (s *jsonSchema) property(key string) *jsonSchema {
+	for _, f := range s.variants() {
 		if p := f.Properties[key]; p != nil {
 			return p
 		}
@@ -62,17 +63,17 @@ func (s *schema) property(key string) *schema {
 	return nil
 }
 
-func (s *schema) keys() []string {
+func (s *jsonSchema) propertyNames() []string {
 	var all []string
-	for _, f := range s.forms() {
+	for _, f := range s.variants() {
 		all = append(all, slices.Sorted(maps.Keys(f.Properties))...)
 	}
 	return all
 }
 
-// sections write a table of the keys of a map, and of each map below it.
-func (s *schema) sections(out *strings.Builder, path string) {
-	for _, f := range s.forms() {
+// writeKeyTables writes a Markdown table of the keys of a map, and one for each nested map.
+func (s *jsonSchema) writeKeyTables(out *strings.Builder, path string) {
+	for _, f := range s.variants() {
 		if len(f.Properties) == 0 {
 			continue
 		}
@@ -81,23 +82,23 @@ func (s *schema) sections(out *strings.Builder, path string) {
 		}
 		out.WriteString("\n| key | value | meaning; default |\n|---|---|---|\n")
 		names := slices.Sorted(maps.Keys(f.Properties))
-		names = slices.DeleteFunc(names, f.otherName)
+		names = slices.DeleteFunc(names, f.isCamelCaseAlias)
 		for _, name := range names {
 			p := f.Properties[name]
-			must := ""
+			requiredMark := ""
 			if slices.Contains(f.Required, name) {
-				must = " **(required)**"
+				requiredMark = " **(required)**"
 			}
-			fmt.Fprintf(out, "| `%s` | %s | %s%s |\n", name, p.words(), strings.ReplaceAll(p.Description, "|", `\|`), must)
+			fmt.Fprintf(out, "| `%s` | %s | %s%s |\n", name, p.describeType(), strings.ReplaceAll(p.Description, "|", `\|`), requiredMark)
 		}
 		for _, name := range names {
-			f.Properties[name].sections(out, strings.TrimPrefix(path+"."+name, "."))
+			f.Properties[name].writeKeyTables(out, strings.TrimPrefix(path+"."+name, "."))
 		}
 	}
 }
 
-// otherName reports whether a key in Kubernetes' spelling is only another name of one in ours.
-func (s *schema) otherName(name string) bool {
+// isCamelCaseAlias reports whether name is the Kubernetes spelling of another, lower-case key.
+func (s *jsonSchema) isCamelCaseAlias(name string) bool {
 	if name == strings.ToLower(name) {
 		return false
 	}
@@ -106,8 +107,9 @@ func (s *schema) otherName(name string) bool {
 	})
 }
 
-// words say what kind of value a schema asks for.
-func (s *schema) words() string {
+// describeType returns a phrase such as "a whole number" for the kind of value that the schema
+// accepts.
+func (s *jsonSchema) describeType() string {
 	switch {
 	case len(s.Enum) > 0:
 		return "`" + strings.Join(s.Enum, "`, `") + "`"
@@ -122,11 +124,11 @@ func (s *schema) words() string {
 			all = append(all, words)
 		}
 	}
-	for _, one := range s.OneOf {
-		if one.Maximum != nil && one.Minimum != nil && *one.Minimum == *one.Maximum {
-			continue // the zero that needs no unit
+	for _, variant := range s.OneOf {
+		if variant.Maximum != nil && variant.Minimum != nil && *variant.Minimum == *variant.Maximum {
+			continue // skip the alternative that allows 0 without a unit
 		}
-		add(one.words())
+		add(variant.describeType())
 	}
 	for _, kind := range []quantity.Kind{quantity.DurationKind(), quantity.SizeKind(), quantity.RateKind(), quantity.ByteRateKind()} {
 		if s.Pattern != "" && strings.Contains(s.Pattern, kind.Pattern) {
@@ -154,11 +156,12 @@ func (s *schema) words() string {
 	return strings.Join(all, " or ")
 }
 
-// particulars are what a table of keys has no room for.
-func particulars(path string) string {
+// referenceAppendix returns the extra tables that apply to path: fault kinds, units, metrics,
+// hardware profiles and Kafka settings.
+func referenceAppendix(path string) string {
 	var out strings.Builder
 	if path == "" || path == "faults" || path == "faults.kind" {
-		kindTable(&out)
+		writeFaultKindTable(&out)
 	}
 	if path == "" {
 		out.WriteString("\n### Units\n\n| value | units | example |\n|---|---|---|\n")
@@ -167,28 +170,28 @@ func particulars(path string) string {
 		}
 	}
 	if path == "" || path == "objectives" {
-		metricTable(&out)
+		writeMetricTable(&out)
 	}
 	if path == "" || path == "cluster.hardware" {
-		hardwareTable(&out)
+		writeHardwareTable(&out)
 	}
 	for _, p := range []struct {
 		path  string
-		place kafkaconfig.Scope
+		scope kafkaconfig.Scope
 	}{
 		{"cluster.config", kafkaconfig.BrokerScope}, {"topics.config", kafkaconfig.TopicScope}, {"producers.config", kafkaconfig.ProducerScope}, {"consumers.config", kafkaconfig.ConsumerScope},
 	} {
 		if path == "" || path == p.path {
 			fmt.Fprintf(&out, "\n### Settings of Kafka in `%s`\n\n", p.path)
-			kafkaconfig.WriteReference(&out, p.place)
+			kafkaconfig.WriteReference(&out, p.scope)
 		}
 	}
 	return out.String()
 }
 
-func kindTable(out *strings.Builder) {
+func writeFaultKindTable(out *strings.Builder) {
 	out.WriteString("\n### Kinds of faults\n\n| `kind` | what breaks | target | needs |\n|---|---|---|---|\n")
-	for _, kind := range scenario.Kinds() {
+	for _, kind := range scenario.AllFaultKinds() {
 		traits := kind.Traits()
 		rule := traits.Rule
 		var targets []string
@@ -198,20 +201,21 @@ func kindTable(out *strings.Builder) {
 		if rule.AllowsBetween {
 			targets = append(targets, "or `between: [[…], […]]`")
 		}
-		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", traits.Name, traits.Does, strings.Join(targets, ", "), strings.Join(rule.RequiredKeys, ", "))
+		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", traits.Name, traits.Description, strings.Join(targets, ", "), strings.Join(rule.RequiredKeys, ", "))
 	}
 }
 
-// metricTable has what an objective can judge.
-func metricTable(out *strings.Builder) {
+// writeMetricTable writes a Markdown table of the metrics that objectives can use.
+func writeMetricTable(out *strings.Builder) {
 	out.WriteString("\n### Metrics\n\n| metric | unit | kind | meaning |\n|---|---|---|---|\n")
 	for _, m := range scenario.Metrics() {
-		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", m.Name, m.Unit, m.Kind, m.Meaning)
+		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", m.Name, m.Unit, m.Kind, m.Description)
 	}
 }
 
-// hardwareTable has the profiles with the first sentence of each file.
-func hardwareTable(out *strings.Builder) {
+// writeHardwareTable writes a Markdown table of the hardware profiles, each with the first sentence
+// of its file.
+func writeHardwareTable(out *strings.Builder) {
 	out.WriteString("\n### Hardware profiles\n\n| `hardware` | the machine |\n|---|---|\n")
 	for _, name := range hardware.ProfileNames() {
 		text, err := hardware.Profile(name)

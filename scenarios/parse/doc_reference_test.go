@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestTheReferenceIsUpToDate: docs/reference.md is what the program knows of its language.
-func TestTheReferenceIsUpToDate(t *testing.T) {
+// The file docs/reference.md must match the reference that is generated from the parser's tables.
+func TestReferenceDocIsUpToDate(t *testing.T) {
 	text, err := Reference("")
 	if err != nil {
 		t.Fatal(err)
@@ -28,8 +28,9 @@ func TestTheReferenceIsUpToDate(t *testing.T) {
 	}
 }
 
-// TestAPartOfTheReference is found by its path, and a wrong one is answered with the nearest.
-func TestAPartOfTheReference(t *testing.T) {
+// Reference returns the documentation for a valid path, and suggests the closest key for an invalid
+// one.
+func TestReferenceLooksUpKeysByPath(t *testing.T) {
 	for path, want := range map[string]string{
 		"faults.kind":              "| `broker_pause` | the process is paused",
 		"producers.rate":           "`producers.rate`",
@@ -48,8 +49,8 @@ func TestAPartOfTheReference(t *testing.T) {
 			t.Errorf("%s: no %q in\n%s", path, want, text)
 		}
 	}
-	for _, kind := range scenario.Kinds() {
-		if kind.Traits().Does == "" {
+	for _, kind := range scenario.AllFaultKinds() {
+		if kind.Traits().Description == "" {
 			t.Errorf("nobody says what %s does", kind)
 		}
 	}

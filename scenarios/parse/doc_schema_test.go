@@ -24,16 +24,15 @@ func TestShippedSchemaIsUpToDate(t *testing.T) {
 		}
 		return
 	}
-	if !bytes.Equal(readShipped(t, "schema.json"), want) {
+	if !bytes.Equal(readShippedFile(t, "schema.json"), want) {
 		t.Error("schema.json is not what the parser's tables say; run: GOLDEN=update go test ./scenarios/parse")
 	}
 }
 
-// shippedSchemaAccepts compiles schema.json and returns a check of YAML against
-// it.
-func shippedSchemaAccepts(tb testing.TB) func(source []byte) error {
+// newSchemaValidator compiles schema.json and returns a function that validates YAML against it.
+func newSchemaValidator(tb testing.TB) func(source []byte) error {
 	tb.Helper()
-	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(readShipped(tb, "schema.json")))
+	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(readShippedFile(tb, "schema.json")))
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -46,25 +45,25 @@ func shippedSchemaAccepts(tb testing.TB) func(source []byte) error {
 		tb.Fatal(err)
 	}
 	return func(source []byte) error {
-		r := &reader{}
-		return compiled.Validate(plainValue(loadYAML(r, source, place{})))
+		r := &parser{}
+		return compiled.Validate(toJSONValue(loadYAML(r, source, position{})))
 	}
 }
 
-// plainValue is what an editor makes of a node: numbers and flags where they
-// stand without quotes.
-func plainValue(n *node) any {
+// toJSONValue converts a node as an editor's schema validator would: unquoted numbers and booleans
+// get their JSON types.
+func toJSONValue(n *node) any {
 	switch {
 	case n.kind == mapNode:
 		m := make(map[string]any, len(n.entries))
 		for _, e := range n.entries {
-			m[e.key] = plainValue(e.value)
+			m[e.key] = toJSONValue(e.value)
 		}
 		return m
 	case n.kind == listNode:
 		list := make([]any, len(n.items))
 		for i, item := range n.items {
-			list[i] = plainValue(item)
+			list[i] = toJSONValue(item)
 		}
 		return list
 	case n.kind == emptyNode:
@@ -74,7 +73,7 @@ func plainValue(n *node) any {
 	case !n.quoted && quantity.IsNumber(n.text):
 		v, err := quantity.DecodeNumber(n.text)
 		if err != nil {
-			panic(err) // quantity.IsNumber said that it is one
+			panic(err) // unreachable, because quantity.IsNumber accepted the text
 		}
 		return v
 	}
@@ -83,36 +82,36 @@ func plainValue(n *node) any {
 
 func TestShippedScenariosAreValid(t *testing.T) {
 	t.Parallel()
-	accepts := shippedSchemaAccepts(t)
+	validate := newSchemaValidator(t)
 	shipped := shippedScenarios(t)
-	shipped = append(shipped, shippedScenario{Name: "starter", Source: readShipped(t, "starter.yaml")}, shippedScenario{Name: "example", Source: []byte(example(t))},
-		shippedScenario{Name: "in few lines", Source: []byte(inFewLines(t))}, shippedScenario{Name: "two clusters", Source: []byte(twoClusters(t))})
+	shipped = append(shipped, shippedScenario{Name: "starter", Source: readShippedFile(t, "starter.yaml")}, shippedScenario{Name: "example", Source: []byte(exampleScenario(t))},
+		shippedScenario{Name: "in few lines", Source: []byte(repeatedEntriesScenario(t))}, shippedScenario{Name: "two clusters", Source: []byte(twoClustersScenario(t))})
 	for _, e := range shipped {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
 			spec := mustParse(t, string(e.Source))
-			checkSpec(t, spec)
+			checkSpecInvariants(t, spec)
 			if e.Folder != "" && spec.Name != e.Name {
 				t.Errorf("the file is called %s and the scenario %s", e.Name, spec.Name)
 			}
-			if err := accepts(e.Source); err != nil {
+			if err := validate(e.Source); err != nil {
 				t.Errorf("the schema refuses it: %v", err)
 			}
 		})
 	}
-	if s := mustParse(t, string(readShipped(t, "starter.yaml"))); len(s.Unsupported) > 0 {
+	if s := mustParse(t, string(readShippedFile(t, "starter.yaml"))); len(s.Unsupported) > 0 {
 		t.Errorf("the starter cannot run: %v", s.Unsupported)
 	}
-	for line := range strings.Lines(string(readShipped(t, "starter.yaml"))) {
+	for line := range strings.Lines(string(readShippedFile(t, "starter.yaml"))) {
 		if len(line) > 81 {
 			t.Errorf("a line of the starter is too long for a terminal: %s", line)
 		}
 	}
 }
 
-func TestSchemaRefusesWhatIsPlainlyWrong(t *testing.T) {
+func TestJSONSchemaRejectsInvalidScenarios(t *testing.T) {
 	t.Parallel()
-	accepts := shippedSchemaAccepts(t)
+	validate := newSchemaValidator(t)
 	for name, change := range map[string][2]string{
 		"unknown key":      {"duration:", "durations: 1\nduration:"},
 		"missing key":      {"duration: 1 min\n", ""},
@@ -121,15 +120,15 @@ func TestSchemaRefusesWhatIsPlainlyWrong(t *testing.T) {
 		"unknown word":     {"group: readers,", "group: readers, client: sarama,"},
 		"out of range":     {"replication_factor: 3", "replication_factor: 33"},
 	} {
-		changed := strings.Replace(small, change[0], change[1], 1)
-		if changed == small {
+		changed := strings.Replace(smallScenario, change[0], change[1], 1)
+		if changed == smallScenario {
 			t.Fatalf("%s changes nothing", name)
 		}
-		if accepts([]byte(changed)) == nil {
+		if validate([]byte(changed)) == nil {
 			t.Errorf("%s: the schema accepts it", name)
 		}
 	}
-	if err := accepts([]byte(small)); err != nil {
+	if err := validate([]byte(smallScenario)); err != nil {
 		t.Errorf("the schema refuses a good scenario: %v", err)
 	}
 }
@@ -151,14 +150,14 @@ func shippedScenarios(tb testing.TB) []shippedScenario {
 	var all []shippedScenario
 	for _, file := range files {
 		if folder, base := filepath.Base(filepath.Dir(file)), filepath.Base(file); folder != "hardware" {
-			all = append(all, shippedScenario{strings.TrimSuffix(base, ".yaml"), folder, readShipped(tb, filepath.Join(folder, base))})
+			all = append(all, shippedScenario{strings.TrimSuffix(base, ".yaml"), folder, readShippedFile(tb, filepath.Join(folder, base))})
 		}
 	}
 	return all
 }
 
-// readShipped reads a file by its path within the scenarios directory.
-func readShipped(tb testing.TB, path string) []byte {
+// readShippedFile reads a file by its path within the scenarios directory.
+func readShippedFile(tb testing.TB, path string) []byte {
 	tb.Helper()
 	source, err := os.ReadFile(filepath.Join("..", path))
 	if err != nil {

@@ -11,25 +11,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// fileAutoscaler is an autoscaler as written. Which parameters it takes depends
-// on its kind.
-type fileAutoscaler struct {
-	kind                           value[string]
-	min, max                       value[int]
-	interval, metricDelay, startup value[time.Duration]
-	metric                         value[string]
-	of                             autoscale.Kind
-	values                         []value[scaled] // by key of the kind
-	from                           value[string]   // a file that says the rest
-	notes                          []note          // what that says and the model does not know
-	topic                          string          // whose lag it counts; "": all that the group reads
-	behavior                       value[fileBehavior]
-	steps                          value[[]value[fileMembersAt]]
-	also                           value[[]value[fileFollowed]]
+// rawAutoscaler is an autoscaler as written in a scenario file. Its parameters depend on its kind.
+type rawAutoscaler struct {
+	kind                           yamlValue[string]
+	min, max                       yamlValue[int]
+	interval, metricDelay, startup yamlValue[time.Duration]
+	metric                         yamlValue[string]
+	kindInfo                       autoscale.Kind
+	params                         []yamlValue[autoscalerParam] // parallel to kindInfo.Keys
+	from                           yamlValue[string]            // manifest that supplies the remaining keys
+	notes                          []note                       // parts of the manifest that are not modelled
+	topic                          string                       // topic whose lag the manifest uses; "" for all topics of the group
+	behavior                       yamlValue[rawHPABehavior]
+	steps                          yamlValue[[]yamlValue[rawScheduleStep]]
+	extraMetrics                   yamlValue[[]yamlValue[rawExtraMetric]]
 	node                           *node
 }
 
-func autoscalerNames() []string {
+func autoscalerKindNames() []string {
 	var names []string
 	for _, k := range autoscale.Kinds() {
 		names = append(names, k.Name)
@@ -37,107 +36,108 @@ func autoscalerNames() []string {
 	return names
 }
 
-// commonAutoscaler are the fields that every kind has.
-func commonAutoscaler(f *fileAutoscaler) []field {
-	kinds := make([]word[string], 0, 8)
-	for _, name := range autoscalerNames() {
-		kinds = append(kinds, word[string]{name, name})
+// commonAutoscalerFields returns the keys that every kind of autoscaler accepts.
+func commonAutoscalerFields(f *rawAutoscaler) []mapField {
+	kinds := make([]enumChoice[string], 0, 8)
+	for _, name := range autoscalerKindNames() {
+		kinds = append(kinds, enumChoice[string]{name, name})
 	}
-	return []field{
+	return []mapField{
 		{
 			"from", "a file that says how to scale: a ScaledObject of KEDA, a HorizontalPodAutoscaler, a target tracking policy of AWS; keys beside it come before those of the file", false,
-			textForm(&f.from),
+			stringDecoder(&f.from),
 		},
-		{"kind", "one of " + strings.Join(autoscalerNames(), ", "), !f.from.given(), wordForm(&f.kind, kinds...)},
-		{"min", "the fewest members, or pods if the group has a concurrency; 1, for keda 0", false, wholeForm(&f.min, 0, maxClients)},
-		{"max", "the most members, or pods; for keda 100", false, wholeForm(&f.max, 1, maxClients)},
-		{"interval", "how often it decides; 15 s", false, durationForm(&f.interval, time.Millisecond)},
-		{"metric", "what it follows: lag, of a member (for keda and hpa of the group), total_lag of the group, max_lag of its worst partition, average_lag of one, lag_time, or what a member does: records_per_second, cpu; keda: lag", false, metricForm(&f.metric)},
-		{"metric_delay", "how old the metric is when it is seen; 0 s", false, durationForm(&f.metricDelay, 0)},
-		{"startup", "until a new member joins; 0 s", false, durationForm(&f.startup, 0)},
+		{"kind", "one of " + strings.Join(autoscalerKindNames(), ", "), !f.from.isSet(), enumDecoder(&f.kind, kinds...)},
+		{"min", "the fewest members, or pods if the group has a concurrency; 1, for keda 0", false, intDecoder(&f.min, 0, maxClients)},
+		{"max", "the most members, or pods; for keda 100", false, intDecoder(&f.max, 1, maxClients)},
+		{"interval", "how often it decides; 15 s", false, durationDecoder(&f.interval, time.Millisecond)},
+		{"metric", "what it follows: lag, of a member (for keda and hpa of the group), total_lag of the group, max_lag of its worst partition, average_lag of one, lag_time, or what a member does: records_per_second, cpu; keda: lag", false, autoscalerMetricDecoder(&f.metric)},
+		{"metric_delay", "how old the metric is when it is seen; 0 s", false, durationDecoder(&f.metricDelay, 0)},
+		{"startup", "until a new member joins; 0 s", false, durationDecoder(&f.startup, 0)},
 	}
 }
 
-// autoscalerForm reads the kind first, as it says which other keys there are.
-func autoscalerForm(dst *value[fileAutoscaler]) form {
-	return form{
-		schema: autoscalerSchema,
-		read: func(r *reader, what string, n *node) {
-			f := &dst.is
+// autoscalerDecoder decodes an autoscaler. It reads the kind first, because the kind determines the
+// other keys.
+func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
+	return decoder{
+		schema: autoscalerJSONSchema,
+		decode: func(r *parser, label string, n *node) {
+			f := &dst.val
 			if from := n.get("from"); from != nil {
-				n = r.withFile(f, n, from)
+				n = r.importAutoscaler(f, n, from)
 			}
 			if n.kind == mapNode {
 				kind := n.get("kind")
 				if kind != nil {
-					f.of, _ = autoscale.Find(kind.text)
+					f.kindInfo, _ = autoscale.FindKind(kind.text)
 				}
-				f.values = make([]value[scaled], len(f.of.Keys))
-				n = r.ownNames(n, f.of.Keys)
+				f.params = make([]yamlValue[autoscalerParam], len(f.kindInfo.Keys))
+				n = r.canonicalizeAutoscalerKeys(n, f.kindInfo.Keys)
 			}
 			f.node = n
-			mapForm(dst, autoscalerShape).read(r, what, n)
+			mapDecoder(dst, autoscalerSchema).decode(r, label, n)
 		},
 	}
 }
 
-func autoscalerShape(f *fileAutoscaler) shape {
-	s := shape{"an autoscaler", commonAutoscaler(f)}
+func autoscalerSchema(f *rawAutoscaler) mapSchema {
+	s := mapSchema{"an autoscaler", commonAutoscalerFields(f)}
 	if f.node != nil {
 		if kind := f.node.get("kind"); kind != nil && kind.kind == scalarNode {
 			s.name += " of kind " + kind.text
-			s.fields = append(s.fields, specialFields(f, f.of.Pods, kind.text == "schedule")...)
+			s.fields = append(s.fields, structuredAutoscalerFields(f, f.kindInfo.UsesHPA, kind.text == "schedule")...)
 		}
 	}
-	for i, p := range f.of.Keys {
-		s.fields = append(s.fields, field{p.Name, p.Doc, p.Required(), parameterForm(&f.values[i], &p, f.node)})
+	for i, p := range f.kindInfo.Keys {
+		s.fields = append(s.fields, mapField{p.Name, p.Doc, p.IsRequired(), autoscalerParamDecoder(&f.params[i], &p, f.node)})
 	}
 	return s
 }
 
-// specialFields are the keys of some kinds that have more than one value.
-func specialFields(f *fileAutoscaler, pods, steps bool) (fields []field) {
-	if pods {
-		fields = append(fields, field{
+// structuredAutoscalerFields returns the kind-specific keys whose values are maps or lists.
+func structuredAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (fields []mapField) {
+	if hasBehavior {
+		fields = append(fields, mapField{
 			"behavior", "how fast members are added and removed, as a HorizontalPodAutoscaler has it; without one the rules are others than those of an empty one", false,
-			mapForm(&f.behavior, behaviorShape),
-		}, field{
+			mapDecoder(&f.behavior, hpaBehaviorSchema),
+		}, mapField{
 			"also", "further metrics, as in [{metric: cpu, target: 70 %}]: the one counts that asks for most members", false,
-			listForm(&f.also, maxEntries, func(m *value[fileFollowed]) form { return mapForm(m, followedShape) }),
+			listDecoder(&f.extraMetrics, maxEntries, func(m *yamlValue[rawExtraMetric]) decoder { return mapDecoder(m, extraMetricSchema) }),
 		})
 	}
-	if steps {
-		fields = append(fields, field{
+	if hasSteps {
+		fields = append(fields, mapField{
 			"steps", "members by the time of the day, as in [{at: 6 h, members: 200}, {at: 22 h, members: 50}]", false,
-			listForm(&f.steps, maxEntries, func(m *value[fileMembersAt]) form { return mapForm(m, membersAtShape) }),
+			listDecoder(&f.steps, maxEntries, func(m *yamlValue[rawScheduleStep]) decoder { return mapDecoder(m, scheduleStepSchema) }),
 		})
 	}
 	return fields
 }
 
-// parameterForm reads a parameter; one with the metric's unit finds the metric
-// in the autoscaler's own node.
-func parameterForm(dst *value[scaled], k *autoscale.Key, of *node) form {
-	return scalar(dst, func(text string) (scaled, error) {
+// autoscalerParamDecoder decodes one autoscaler parameter. If the parameter's unit depends on the
+// metric, the metric is read from the autoscaler's node.
+func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.Key, autoscaler *node) decoder {
+	return scalarDecoder(dst, func(text string) (autoscalerParam, error) {
 		metric := ""
-		if m := of.get("metric"); m != nil {
+		if m := autoscaler.get("metric"); m != nil {
 			metric = m.text
 		}
-		return parseKey(k, text, metric)
-	}, func() *schema { return &schema{Types: []string{"string", "number", "boolean"}} })
+		return parseAutoscalerParam(k, text, metric)
+	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number", "boolean"}} })
 }
 
-func autoscalerSchema() *schema {
-	var f fileAutoscaler
-	s := shape{"an autoscaler", append(commonAutoscaler(&f), specialFields(&f, true, true)...)}.schema()
+func autoscalerJSONSchema() *jsonSchema {
+	var f rawAutoscaler
+	s := mapSchema{"an autoscaler", append(commonAutoscalerFields(&f), structuredAutoscalerFields(&f, true, true)...)}.toJSONSchema()
 	for _, kind := range autoscale.Kinds() {
 		for _, p := range kind.Keys {
 			doc := kind.Name + ": " + p.Doc
 			if other := s.Properties[p.Name]; other != nil {
-				doc = besideOthers(kind.Name, p.Doc, other.Description)
+				doc = mergeParamDoc(kind.Name, p.Doc, other.Description)
 			}
-			for _, name := range []string{p.Name, camel(p.Name)} {
-				s.Properties[name] = &schema{Types: []string{"string", "number", "boolean"}, Description: doc}
+			for _, name := range []string{p.Name, toCamelCase(p.Name)} {
+				s.Properties[name] = &jsonSchema{Types: []string{"string", "number", "boolean"}, Description: doc}
 			}
 		}
 	}
@@ -146,100 +146,100 @@ func autoscalerSchema() *schema {
 	return s
 }
 
-// besideOthers adds what a kind means by a parameter to what others do, as in "threshold, clutch: after any
-// change; 300 s. pid: after any change; 0 s".
-func besideOthers(kind, doc, others string) string {
+// mergeParamDoc appends one autoscaler kind's description of a parameter to the descriptions of
+// other kinds, as in "threshold, clutch: after any change; 300 s. pid: after any change; 0 s".
+func mergeParamDoc(kind, doc, others string) string {
 	if before, same := strings.CutSuffix(others, ": "+doc); same {
 		return before + ", " + kind + ": " + doc
 	}
 	return others + ". " + kind + ": " + doc
 }
 
-// at is where a parameter stands, or the autoscaler.
-func (f *fileAutoscaler) at(name string) place {
+// keyPosition returns the position of the named key, or of the autoscaler if the key is absent.
+func (f *rawAutoscaler) keyPosition(name string) position {
 	if n := f.node.get(name); n != nil {
-		return n.at
+		return n.pos
 	}
-	return f.node.at
+	return f.node.pos
 }
 
-// fileFollowed is a further metric of a HorizontalPodAutoscaler.
-type fileFollowed struct {
-	metric, target, kind value[string]
+// rawExtraMetric is an additional metric of a HorizontalPodAutoscaler, listed under the also: key.
+type rawExtraMetric struct {
+	metric, target, targetType yamlValue[string]
 }
 
-func followedShape(f *fileFollowed) shape {
-	return shape{"a further metric", []field{
-		{"metric", "what it follows too", true, metricForm(&f.metric)},
-		{"target", "with the metric's unit", true, textForm(&f.target)},
-		{"metric_type", "as that of the first metric", false, wordForm(&f.kind, word[string]{"average_value", "average_value"}, word[string]{"value", "value"})},
+func extraMetricSchema(f *rawExtraMetric) mapSchema {
+	return mapSchema{"a further metric", []mapField{
+		{"metric", "what it follows too", true, autoscalerMetricDecoder(&f.metric)},
+		{"target", "with the metric's unit", true, stringDecoder(&f.target)},
+		{"metric_type", "as that of the first metric", false, enumDecoder(&f.targetType, enumChoice[string]{"average_value", "average_value"}, enumChoice[string]{"value", "value"})},
 	}}
 }
 
-func metricForm(dst *value[string]) form {
-	var words []word[string]
-	for _, name := range autoscale.SignalNames() {
-		words = append(words, word[string]{name, name})
+func autoscalerMetricDecoder(dst *yamlValue[string]) decoder {
+	var words []enumChoice[string]
+	for _, name := range autoscale.SupportedMetricNames() {
+		words = append(words, enumChoice[string]{name, name})
 	}
-	return wordForm(dst, words...)
+	return enumDecoder(dst, words...)
 }
 
-// scaled is the value of a parameter: a number in base units, or a word.
-type scaled struct {
+// autoscalerParam is the value of an autoscaler parameter: either a number in base units or a word.
+type autoscalerParam struct {
 	number float64
 	word   string
 }
 
-// parseKey reads the value of an autoscaler's key.
-func parseKey(k *autoscale.Key, text, metric string) (scaled, error) {
+// parseAutoscalerParam parses the value of an autoscaler parameter according to the key's unit.
+func parseAutoscalerParam(k *autoscale.Key, text, metric string) (autoscalerParam, error) {
 	var v float64
 	var err error
-	switch k.Unit {
-	case autoscale.Plain:
+	switch k.Type {
+	case autoscale.NumberValue:
 		v, err = quantity.DecodeNumber(text)
-	case autoscale.Quantity:
-		v, err = parseQuantity(text)
-	case autoscale.Tolerance:
+	case autoscale.QuantityValue:
+		v, err = parseKubernetesQuantity(text)
+	case autoscale.ToleranceValue:
 		v, err = parseTolerance(text)
-	case autoscale.Whole, autoscale.Positive:
+	case autoscale.IntValue, autoscale.PositiveIntValue:
 		v, err = quantity.DecodeNumber(text)
 		if err == nil && (v != float64(int32(v))) {
 			err = errors.New("is not a whole number; write one such as 3")
 		}
-	case autoscale.Share:
+	case autoscale.FractionValue:
 		v, err = quantity.DecodeRatio(text)
-	case autoscale.Time, autoscale.Span:
+	case autoscale.DurationValue, autoscale.IntervalValue:
 		var d time.Duration
 		d, err = quantity.DecodeDuration(text)
 		v = d.Seconds()
-		if err == nil && k.Unit == autoscale.Span && d < time.Millisecond {
+		if err == nil && k.Type == autoscale.IntervalValue && d < time.Millisecond {
 			err = errors.New("is too short; the least is 1 ms")
 		}
-	case autoscale.InMetric, autoscale.AboveZero:
-		v, err = parseInMetric(text, metric)
-	case autoscale.Flag:
+	case autoscale.MetricValue, autoscale.PositiveMetricValue:
+		v, err = parseMetricTarget(text, metric)
+	case autoscale.BoolValue:
 		if text == "true" || text == "false" {
-			return scaled{word: text}, nil
+			return autoscalerParam{word: text}, nil
 		}
 		err = errors.New("is not a flag; write true or false")
-	case autoscale.Word:
-		if slices.Contains(k.Words, text) {
-			return scaled{word: text}, nil
+	case autoscale.EnumValue:
+		if slices.Contains(k.AllowedValues, text) {
+			return autoscalerParam{word: text}, nil
 		}
-		err = fmt.Errorf("is not known; write one of %s", strings.Join(k.Words, ", "))
+		err = fmt.Errorf("is not known; write one of %s", strings.Join(k.AllowedValues, ", "))
 	}
 	if err == nil && (v < 0 || v > 1e15) {
 		err = errors.New("is out of range; write a number from 0 to 10^15")
 	}
-	if err == nil && v == 0 && (k.Unit == autoscale.AboveZero || k.Unit == autoscale.Positive || k.Unit == autoscale.Quantity) {
+	if err == nil && v == 0 && (k.Type == autoscale.PositiveMetricValue || k.Type == autoscale.PositiveIntValue || k.Type == autoscale.QuantityValue) {
 		err = errors.New("is nothing; write a number above 0")
 	}
-	return scaled{number: v}, err
+	return autoscalerParam{number: v}, err
 }
 
-// parseInMetric reads a value of one of the autoscalers' metrics: records, a
-// time in s, records per second, or a share.
-func parseInMetric(text, metric string) (float64, error) {
+// parseMetricTarget parses a value in the unit of an autoscaler metric: records, seconds, records
+// per second or a ratio.
+func parseMetricTarget(text, metric string) (float64, error) {
 	switch metric {
 	case "lag_time":
 		d, err := quantity.DecodeDuration(text)
@@ -249,18 +249,18 @@ func parseInMetric(text, metric string) (float64, error) {
 	case "cpu":
 		return quantity.DecodeRatio(text)
 	default:
-		return parseQuantity(strings.TrimSuffix(text, " records"))
+		return parseKubernetesQuantity(strings.TrimSuffix(text, " records"))
 	}
 }
 
-type fileMembersAt struct {
-	at      value[time.Duration]
-	members value[int]
+type rawScheduleStep struct {
+	at      yamlValue[time.Duration]
+	members yamlValue[int]
 }
 
-func membersAtShape(f *fileMembersAt) shape {
-	return shape{"a step of a schedule", []field{
-		{"at", "the time of the day, as in 6 h", true, durationForm(&f.at, 0)},
-		{"members", "how many members there are from then on", true, wholeForm(&f.members, 1, maxClients)},
+func scheduleStepSchema(f *rawScheduleStep) mapSchema {
+	return mapSchema{"a step of a schedule", []mapField{
+		{"at", "the time of the day, as in 6 h", true, durationDecoder(&f.at, 0)},
+		{"members", "how many members there are from then on", true, intDecoder(&f.members, 1, maxClients)},
 	}}
 }

@@ -8,83 +8,84 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// fileBehavior is a block as Kubernetes has it.
-type fileBehavior struct{ up, down value[fileRules] }
+// rawHPABehavior is the behavior block of a Kubernetes HorizontalPodAutoscaler.
+type rawHPABehavior struct{ scaleUp, scaleDown yamlValue[rawScalingRules] }
 
-type fileRules struct {
-	window    value[int] // s
-	tolerance value[float64]
-	selects   value[autoscale.Selection]
-	policies  value[[]value[filePolicy]]
+type rawScalingRules struct {
+	window       yamlValue[int] // stabilization window in seconds
+	tolerance    yamlValue[float64]
+	selectPolicy yamlValue[autoscale.SelectPolicy]
+	policies     yamlValue[[]yamlValue[rawScalingPolicy]]
 }
 
-type filePolicy struct {
-	kind          value[string]
-	value, period value[int]
+type rawScalingPolicy struct {
+	kind          yamlValue[string]
+	value, period yamlValue[int]
 }
 
-func behaviorShape(f *fileBehavior) shape {
-	return shape{"a behavior block", []field{
-		{"scaleUp", "how members are added; at most 4 or as many again in 15 s", false, mapForm(&f.up, rulesShape)},
-		{"scaleDown", "how members are removed; what was wanted within 300 s counts", false, mapForm(&f.down, rulesShape)},
+func hpaBehaviorSchema(f *rawHPABehavior) mapSchema {
+	return mapSchema{"a behavior block", []mapField{
+		{"scaleUp", "how members are added; at most 4 or as many again in 15 s", false, mapDecoder(&f.scaleUp, scalingRulesSchema)},
+		{"scaleDown", "how members are removed; what was wanted within 300 s counts", false, mapDecoder(&f.scaleDown, scalingRulesSchema)},
 	}}
 }
 
-func rulesShape(f *fileRules) shape {
-	return shape{"scaling rules", []field{
-		{"stabilizationWindowSeconds", "how long what was wanted before still counts", false, wholeForm(&f.window, 0, 3600)},
-		{"tolerance", "relative error that changes nothing", false, toleranceForm(&f.tolerance)},
-		{"selectPolicy", "which policy counts; Max", false, wordForm(&f.selects,
-			word[autoscale.Selection]{"Max", autoscale.MostChange}, word[autoscale.Selection]{"Min", autoscale.LeastChange}, word[autoscale.Selection]{"Disabled", autoscale.NoChange})},
-		{"policies", "as in [{type: Pods, value: 4, periodSeconds: 15}]", false, listForm(&f.policies, maxEntries, func(p *value[filePolicy]) form {
-			return mapForm(p, policyShape)
+func scalingRulesSchema(f *rawScalingRules) mapSchema {
+	return mapSchema{"scaling rules", []mapField{
+		{"stabilizationWindowSeconds", "how long what was wanted before still counts", false, intDecoder(&f.window, 0, 3600)},
+		{"tolerance", "relative error that changes nothing", false, toleranceDecoder(&f.tolerance)},
+		{"selectPolicy", "which policy counts; Max", false, enumDecoder(&f.selectPolicy,
+			enumChoice[autoscale.SelectPolicy]{"Max", autoscale.SelectMax}, enumChoice[autoscale.SelectPolicy]{"Min", autoscale.SelectMin}, enumChoice[autoscale.SelectPolicy]{"Disabled", autoscale.SelectDisabled})},
+		{"policies", "as in [{type: Pods, value: 4, periodSeconds: 15}]", false, listDecoder(&f.policies, maxEntries, func(p *yamlValue[rawScalingPolicy]) decoder {
+			return mapDecoder(p, scalingPolicySchema)
 		})},
 	}}
 }
 
-// toleranceForm reads 5 %, 0.05, and 50m as Kubernetes has it.
-func toleranceForm(dst *value[float64]) form {
-	return scalar(dst, func(text string) (float64, error) {
+// toleranceDecoder decodes a tolerance written as 5 %, as 0.05, or as the Kubernetes quantity 50m.
+func toleranceDecoder(dst *yamlValue[float64]) decoder {
+	return scalarDecoder(dst, func(text string) (float64, error) {
 		v, err := parseTolerance(text)
 		if err == nil && (v < 0 || v > 1000) {
 			err = errors.New("is out of range; write a ratio from 0 to 1000, such as 0.05")
 		}
 		return v, err
-	}, func() *schema { return &schema{Types: []string{"string", "number"}} })
+	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number"}} })
 }
 
 func parseTolerance(text string) (float64, error) {
-	if v, err := parseQuantity(text); err == nil {
+	if v, err := parseKubernetesQuantity(text); err == nil {
 		return v, nil
 	}
 	return quantity.DecodeRatio(text)
 }
 
-func policyShape(f *filePolicy) shape {
-	return shape{"a scaling policy", []field{
-		{"type", "Pods or Percent", true, wordForm(&f.kind, word[string]{"Pods", "Pods"}, word[string]{"Percent", "Percent"})},
-		{"value", "how many, or what share of them", true, wholeForm(&f.value, 1, maxClients)},
-		{"periodSeconds", "in which time", true, wholeForm(&f.period, 1, 1800)},
+func scalingPolicySchema(f *rawScalingPolicy) mapSchema {
+	return mapSchema{"a scaling policy", []mapField{
+		{"type", "Pods or Percent", true, enumDecoder(&f.kind, enumChoice[string]{"Pods", "Pods"}, enumChoice[string]{"Percent", "Percent"})},
+		{"value", "how many, or what share of them", true, intDecoder(&f.value, 1, maxClients)},
+		{"periodSeconds", "in which time", true, intDecoder(&f.period, 1, 1800)},
 	}}
 }
 
-// fill replaces what a file gives; a list of policies replaces all of them.
-func (f *fileRules) fill(r *autoscale.ScalingRules) {
-	if f.window.known {
-		r.Window = time.Duration(f.window.is) * time.Second
+// applyTo overwrites the fields of r that the file sets. A list of policies replaces all default
+// policies.
+func (f *rawScalingRules) applyTo(r *autoscale.ScalingRules) {
+	if f.window.valid {
+		r.Window = time.Duration(f.window.val) * time.Second
 	}
-	r.Tolerance = f.tolerance.or(r.Tolerance)
-	r.Select = f.selects.or(r.Select)
-	if len(f.policies.is) > 0 {
+	r.Tolerance = f.tolerance.orDefault(r.Tolerance)
+	r.Select = f.selectPolicy.orDefault(r.Select)
+	if len(f.policies.val) > 0 {
 		r.Policies = nil
 	}
-	for i := range f.policies.is {
-		p := &f.policies.is[i].is
-		policy := autoscale.ScalingPolicy{Period: time.Duration(p.period.is) * time.Second}
-		if p.kind.is == "Percent" {
-			policy.Share = float64(p.value.is) / 100
+	for i := range f.policies.val {
+		p := &f.policies.val[i].val
+		policy := autoscale.ScalingPolicy{Period: time.Duration(p.period.val) * time.Second}
+		if p.kind.val == "Percent" {
+			policy.Share = float64(p.value.val) / 100
 		} else {
-			policy.Members = p.value.is
+			policy.Members = p.value.val
 		}
 		r.Policies = append(r.Policies, policy)
 	}

@@ -8,119 +8,121 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-func onFailures() []word[scenario.OnFailure] {
-	return enumWords(scenario.Block, scenario.Skip, scenario.DeadLetter, scenario.RetryTopic)
+func onFailureChoices() []enumChoice[scenario.OnFailure] {
+	return enumChoices(scenario.Block, scenario.Skip, scenario.DeadLetter, scenario.RetryTopic)
 }
 
-type fileFailures struct {
-	share value[float64]
-	lasts value[time.Duration]
+type rawProcessingFailures struct {
+	share    yamlValue[float64]
+	duration yamlValue[time.Duration]
 }
 
-func failuresShape(f *fileFailures) shape {
-	return shape{"failures", []field{
-		{"share", "of the records, as in 0.5 %", true, ratioForm(&f.share, 0, 1)},
-		{"lasts", "for how long from the first try on each try fails, as in 20 s; forever: nobody can ever process them", true, lastingForm(&f.lasts)},
+func processingFailuresSchema(f *rawProcessingFailures) mapSchema {
+	return mapSchema{"failures", []mapField{
+		{"share", "of the records, as in 0.5 %", true, ratioDecoder(&f.share, 0, 1)},
+		{"lasts", "for how long from the first try on each try fails, as in 20 s; forever: nobody can ever process them", true, durationOrForeverDecoder(&f.duration)},
 	}}
 }
 
-// lastingForm is a duration, or forever.
-func lastingForm(dst *value[time.Duration]) form {
-	limited := durationForm(dst, 0)
-	return form{
-		schema: func() *schema {
+// durationOrForeverDecoder decodes a duration or the word forever.
+func durationOrForeverDecoder(dst *yamlValue[time.Duration]) decoder {
+	limited := durationDecoder(dst, 0)
+	return decoder{
+		schema: func() *jsonSchema {
 			s := limited.schema()
-			s.OneOf = append(s.OneOf, &schema{Enum: []string{"forever"}})
+			s.OneOf = append(s.OneOf, &jsonSchema{Enum: []string{"forever"}})
 			return s
 		},
-		read: func(r *reader, what string, n *node) {
+		decode: func(r *parser, label string, n *node) {
 			if n.kind == scalarNode && n.text == "forever" {
 				dst.set(n, scenario.Forever)
 				return
 			}
-			limited.read(r, what, n)
+			limited.decode(r, label, n)
 		},
 	}
 }
 
-type fileRetries struct {
-	after value[[]value[time.Duration]]
-	then  value[scenario.OnFailure]
+type rawRetries struct {
+	backoffs    yamlValue[[]yamlValue[time.Duration]]
+	onExhausted yamlValue[scenario.OnFailure]
 }
 
-// mostRetries is how many pauses there may be: each has its own part of a retry topic.
-const mostRetries = 50
+// maxRetryBackoffs limits the length of retries.after, because each backoff needs its own part of a
+// retry topic.
+const maxRetryBackoffs = 50
 
-func retriesShape(f *fileRetries) shape {
-	return shape{"retries", []field{
-		{"after", "the pause before each further try, as in [10 s, 1 min]", true, listForm(&f.after, mostRetries, func(d *value[time.Duration]) form { return durationForm(d, 0) })},
-		{"then", "what becomes of a record that has failed at all of them", true, wordForm(&f.then, onFailures()[:scenario.RetryTopic-1]...)},
+func retriesSchema(f *rawRetries) mapSchema {
+	return mapSchema{"retries", []mapField{
+		{"after", "the pause before each further try, as in [10 s, 1 min]", true, listDecoder(&f.backoffs, maxRetryBackoffs, func(d *yamlValue[time.Duration]) decoder { return durationDecoder(d, 0) })},
+		{"then", "what becomes of a record that has failed at all of them", true, enumDecoder(&f.onExhausted, onFailureChoices()[:scenario.RetryTopic-1]...)},
 	}}
 }
 
-type fileForward struct{ topic, cluster value[string] }
+type rawForward struct{ topic, cluster yamlValue[string] }
 
-func forwardShape(f *fileForward) shape {
-	return shape{"forward", []field{
-		{"topic", "the topic that the records are copied into", true, referenceForm(&f.topic)},
-		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameForm(&f.cluster)},
+func forwardSchema(f *rawForward) mapSchema {
+	return mapSchema{"forward", []mapField{
+		{"topic", "the topic that the records are copied into", true, referenceDecoder(&f.topic)},
+		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameDecoder(&f.cluster)},
 	}}
 }
 
-// forwardForm is a topic's name, or a map that also has its cluster.
-func forwardForm(dst *value[fileForward]) form {
-	return eitherForm{scalar: referenceForm(&dst.is.topic), object: mapForm(dst, forwardShape)}.form()
+// forwardDecoder decodes the forward key: a topic name, or a map with a topic and a cluster.
+func forwardDecoder(dst *yamlValue[rawForward]) decoder {
+	return unionDecoder{scalar: referenceDecoder(&dst.val.topic), object: mapDecoder(dst, forwardSchema)}.decoder()
 }
 
-type fileNodes struct {
-	members, spare          value[int]
-	start, idle, evictAfter value[time.Duration]
-	reserved                value[bool]
-	pool                    value[string]
+type rawNodePool struct {
+	membersPerNode, spareNodes           yamlValue[int]
+	startupTime, idleTimeout, evictAfter yamlValue[time.Duration]
+	reserved                             yamlValue[bool]
+	pool                                 yamlValue[string]
 }
 
-func nodesShape(f *fileNodes) shape {
-	return shape{"nodes", []field{
-		{"members", "how many members a node has room for, or pods if the group has a concurrency", true, wholeForm(&f.members, 1, maxClients)},
-		{"start", "how long a new node takes until members can start on it, as in 3 min", true, durationForm(&f.start, 0)},
-		{"spare", "how many empty nodes are kept ready; a new one is ordered as soon as their room is used; 0", false, wholeForm(&f.spare, 0, maxSpare)},
-		{"reserved", "whether the spare room is for this group alone, and not for whichever group of the pool comes first; false", false, flagForm(&f.reserved)},
-		{"pool", "groups with the same name here share their nodes; without one, all groups of a cluster whose nodes are alike", false, nameForm(&f.pool)},
-		{"idle", "after how long an empty node that nobody needs is removed; 10 min", false, durationForm(&f.idle, 0)},
-		{"evict_after", "from the loss of a node until its members are started elsewhere; 0 s", false, durationForm(&f.evictAfter, 0)},
+func nodePoolSchema(f *rawNodePool) mapSchema {
+	return mapSchema{"nodes", []mapField{
+		{"members", "how many members a node has room for, or pods if the group has a concurrency", true, intDecoder(&f.membersPerNode, 1, maxClients)},
+		{"start", "how long a new node takes until members can start on it, as in 3 min", true, durationDecoder(&f.startupTime, 0)},
+		{"spare", "how many empty nodes are kept ready; a new one is ordered as soon as their room is used; 0", false, intDecoder(&f.spareNodes, 0, maxSpareNodes)},
+		{"reserved", "whether the spare room is for this group alone, and not for whichever group of the pool comes first; false", false, boolDecoder(&f.reserved)},
+		{"pool", "groups with the same name here share their nodes; without one, all groups of a cluster whose nodes are alike", false, nameDecoder(&f.pool)},
+		{"idle", "after how long an empty node that nobody needs is removed; 10 min", false, durationDecoder(&f.idleTimeout, 0)},
+		{"evict_after", "from the loss of a node until its members are started elsewhere; 0 s", false, durationDecoder(&f.evictAfter, 0)},
 	}}
 }
 
-// maxSpare is far above what anybody keeps empty, and maxSpareRoom is the same in members.
+// Limits on the spare capacity of a node pool, in nodes and in members. Both are far above any
+// realistic value.
 const (
-	maxSpare     = 1_000
-	maxSpareRoom = maxClients
+	maxSpareNodes   = 1_000
+	maxSpareMembers = maxClients
 )
 
-type fileStandby struct {
-	topic, cluster value[string]
-	after, back    value[time.Duration]
+type rawStandby struct {
+	topic, cluster               yamlValue[string]
+	failoverAfter, failbackAfter yamlValue[time.Duration]
 }
 
-func standbyShape(f *fileStandby) shape {
-	return shape{"a standby", []field{
-		{"topic", "a topic of another cluster", true, referenceForm(&f.topic)},
-		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameForm(&f.cluster)},
-		{"after", "for how long nothing must have been acknowledged before new records go there; 30 s", false, durationForm(&f.after, 0)},
-		{"back", "for how long the first cluster must have been well again before they come back; 10 min", false, durationForm(&f.back, 0)},
+func standbySchema(f *rawStandby) mapSchema {
+	return mapSchema{"a standby", []mapField{
+		{"topic", "a topic of another cluster", true, referenceDecoder(&f.topic)},
+		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameDecoder(&f.cluster)},
+		{"after", "for how long nothing must have been acknowledged before new records go there; 30 s", false, durationDecoder(&f.failoverAfter, 0)},
+		{"back", "for how long the first cluster must have been well again before they come back; 10 min", false, durationDecoder(&f.failbackAfter, 0)},
 	}}
 }
 
-type fileState struct {
-	size       value[unit.Bytes]
-	checkpoint value[time.Duration]
-	restore    value[unit.ByteRate]
+type rawConsumerState struct {
+	size               yamlValue[unit.Bytes]
+	checkpointInterval yamlValue[time.Duration]
+	restoreRate        yamlValue[unit.ByteRate]
 }
 
-func stateShape(f *fileState) shape {
-	return shape{"state", []field{
-		{"size", "of all members together, as in 20 GB: who takes over loads its share first", true, sizeForm(&f.size, quantity.MaxSize)},
-		{"checkpoint", "how often it is saved, with the position up to which it counts; 1 min", false, durationForm(&f.checkpoint, time.Millisecond)},
-		{"restore", "how fast a member loads what it takes over: its disk and its store decide that; 200 MB/s", false, throughputForm(&f.restore)},
+func consumerStateSchema(f *rawConsumerState) mapSchema {
+	return mapSchema{"state", []mapField{
+		{"size", "of all members together, as in 20 GB: who takes over loads its share first", true, sizeDecoder(&f.size, quantity.MaxSize)},
+		{"checkpoint", "how often it is saved, with the position up to which it counts; 1 min", false, durationDecoder(&f.checkpointInterval, time.Millisecond)},
+		{"restore", "how fast a member loads what it takes over: its disk and its store decide that; 200 MB/s", false, throughputDecoder(&f.restoreRate)},
 	}}
 }

@@ -8,38 +8,38 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// parseLoad reads what a producer offers, in records a second: 2000/s, or 60 MB/s of
-// records that have this size on average. Without a size, whose problem is reported where
-// it stands, bytes cannot be told in records.
-func parseLoad(text string, record unit.Bytes) (float64, error) {
-	if !inBytes(text) {
+// parseRecordRate parses a rate such as 2000/s or 60 MB/s and returns records per second. A rate in
+// bytes is divided by meanRecordSize. If that is 0, the record size is invalid and has its own
+// error, so parseRecordRate returns errAlreadyReported.
+func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
+	if !isByteRate(text) {
 		return quantity.DecodeRate(text)
 	}
 	value, err := quantity.DecodeByteRate(text)
 	switch {
 	case err != nil:
 		return 0, err
-	case record == 0:
-		return 0, errFollows
-	case value/float64(record) > quantity.MaxRate:
+	case meanRecordSize == 0:
+		return 0, errAlreadyReported
+	case value/float64(meanRecordSize) > quantity.MaxRate:
 		return 0, errors.New("is more than 1e9 records a second; write less, or larger records")
 	}
-	return value / float64(record), nil
+	return value / float64(meanRecordSize), nil
 }
 
-// inBytes tells 60 MB/s from 60M/s.
-func inBytes(text string) bool {
+// isByteRate reports whether a rate is in bytes (60 MB/s) rather than in records (60M/s).
+func isByteRate(text string) bool {
 	_, rest := quantity.CutNumber(strings.TrimSpace(text))
 	unitName, _, _ := strings.Cut(rest, "/")
 	return strings.HasSuffix(strings.ToLower(strings.TrimSpace(unitName)), "b")
 }
 
-// loadForm is a rate in records or in bytes a second.
-func loadForm(dst *value[unit.Rate], record unit.Bytes) form {
+// recordRateDecoder decodes a rate in records per second or in bytes per second.
+func recordRateDecoder(dst *yamlValue[unit.Rate], meanRecordSize unit.Bytes) decoder {
 	both := quantity.RateKind()
 	both.Pattern = "(" + both.Pattern + "|" + quantity.ByteRateKind().Pattern + ")"
-	return scalar(dst, func(text string) (unit.Rate, error) {
-		v, err := parseLoad(text, record)
+	return scalarDecoder(dst, func(text string) (unit.Rate, error) {
+		v, err := parseRecordRate(text, meanRecordSize)
 		return unit.Rate(v), err
-	}, quantitySchema(both))
+	}, quantityJSONSchema(both))
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestRatesInBytes: wherever a producer has a rate, bytes a second mean as many records as
-// they hold on average, and the scenario is the same as the one that says so in records.
-func TestRatesInBytes(t *testing.T) {
+// In every kind of rate, bytes per second are divided by the mean record size. The hash equals that
+// of the same scenario written in records per second.
+func TestByteRatesEqualRecordRates(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ size, bytes, records string }{
 		"one rate":  {"1 KB", "60 MB/s", "60k/s"},
@@ -28,7 +28,7 @@ func TestRatesInBytes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			with := func(rate string) *scenario.Spec {
-				changed := strings.Replace(small, "record_size: 1 KiB", "record_size: "+c.size, 1)
+				changed := strings.Replace(smallScenario, "record_size: 1 KiB", "record_size: "+c.size, 1)
 				return mustParse(t, strings.Replace(changed, "rate: 10/s", "rate: "+rate, 1))
 			}
 			bytes, records := with(c.bytes), with(c.records)
@@ -37,14 +37,13 @@ func TestRatesInBytes(t *testing.T) {
 			}
 		})
 	}
-	if got := mustParse(t, small, "producers.app.rate=3 MB/s", "producers.app.record_size=3 KB").Producers[0].Rate.Peak; got != 1000 {
+	if got := mustParse(t, smallScenario, "producers.app.rate=3 MB/s", "producers.app.record_size=3 KB").Producers[0].Rate.Peak; got != 1000 {
 		t.Errorf("the size that --set gives is not the one that counts: %v/s", got)
 	}
 }
 
-// TestWarningOfRecordsWhereBytesAreMeant: 60M/s of 1 KiB records are 61 GB/s, which three
-// brokers cannot take.
-func TestWarningOfRecordsWhereBytesAreMeant(t *testing.T) {
+// A rate of 60M/s with 1 KiB records is 61 GB/s, which is more than three brokers can receive.
+func TestWarnsAboutRecordRateMeantAsBytes(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[string]string{
 		"producers.app.rate=60M/s": "for bytes write 60 MB/s",
@@ -53,7 +52,7 @@ func TestWarningOfRecordsWhereBytesAreMeant(t *testing.T) {
 		"producers.app.rate=60 MB/s":                                          "",
 		"producers.app.rate=9k/s":                                             "",
 	} {
-		switch warnings := mustParse(t, small, set).Warnings; {
+		switch warnings := mustParse(t, smallScenario, set).Warnings; {
 		case want == "" && len(warnings) > 0, want != "" && (len(warnings) != 1 || !strings.Contains(warnings[0].Message, want)):
 			t.Errorf("--set %s is warned of with %v, want %q", set, warnings, want)
 		}

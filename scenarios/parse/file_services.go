@@ -7,80 +7,83 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-type fileService struct {
-	instances, threads        value[int]
-	time                      value[time.Duration]
-	law                       value[fileServiceTime]
-	calls                     value[[]value[string]]
-	timeout, backoff, network value[time.Duration]
-	retries                   value[int]
-	publishes                 value[string]
-	answers                   value[bool] // only when the record is acknowledged
+type rawService struct {
+	instances, threads             yamlValue[int]
+	time                           yamlValue[time.Duration]
+	timeDistribution               yamlValue[rawServiceTime]
+	calls                          yamlValue[[]yamlValue[string]]
+	timeout, backoff, networkDelay yamlValue[time.Duration]
+	retries                        yamlValue[int]
+	publishTopic                   yamlValue[string]
+	waitsForAck                    yamlValue[bool] // the service responds only after Kafka has acknowledged the record
 }
 
-func serviceShape(f *fileService) shape {
-	return shape{"a service", []field{
-		{"instances", "how many equal ones there are; 1", false, wholeForm(&f.instances, 1, maxClients)},
-		{"threads", "how many calls an instance works on at a time; the others wait", true, wholeForm(&f.threads, 1, maxThreads)},
-		{"time", "how long a call takes, without those that it makes itself, as in 2 ms, {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}", true, eitherForm{
-			scalar: durationForm(&f.time, 0), object: mapForm(&f.law, serviceTimeShape),
-		}.form()},
-		{"calls", "the services that each call waits for, one after the other, as in [cassandra, evcache]", false, callsForm(&f.calls)},
-		{"timeout", "after which it gives up a call that it makes; never", false, durationForm(&f.timeout, 1)},
-		{"retries", "how often it tries again; 0", false, wholeForm(&f.retries, 0, maxRetries)},
-		{"backoff", "how long it waits before that; 0 s", false, durationForm(&f.backoff, 0)},
-		{"network", "how long a call takes to get there, and an answer back; 0 s", false, durationForm(&f.network, 0)},
-		{"publishes", "the topic to which it writes a record for each call, with the producer of its own name", false, referenceForm(&f.publishes)},
-		{"answers", "when it does, if it publishes: buffered as soon as its producer has the record, or acknowledged; buffered", false, wordForm(&f.answers, word[bool]{"buffered", false}, word[bool]{"acknowledged", true})},
+func serviceSchema(f *rawService) mapSchema {
+	return mapSchema{"a service", []mapField{
+		{"instances", "how many equal ones there are; 1", false, intDecoder(&f.instances, 1, maxClients)},
+		{"threads", "how many calls an instance works on at a time; the others wait", true, intDecoder(&f.threads, 1, maxThreads)},
+		{"time", "how long a call takes, without those that it makes itself, as in 2 ms, {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}", true, unionDecoder{
+			scalar: durationDecoder(&f.time, 0), object: mapDecoder(&f.timeDistribution, serviceTimeSchema),
+		}.decoder()},
+		{"calls", "the services that each call waits for, one after the other, as in [cassandra, evcache]", false, serviceCallsDecoder(&f.calls)},
+		{"timeout", "after which it gives up a call that it makes; never", false, durationDecoder(&f.timeout, 1)},
+		{"retries", "how often it tries again; 0", false, intDecoder(&f.retries, 0, maxCallRetries)},
+		{"backoff", "how long it waits before that; 0 s", false, durationDecoder(&f.backoff, 0)},
+		{"network", "how long a call takes to get there, and an answer back; 0 s", false, durationDecoder(&f.networkDelay, 0)},
+		{"publishes", "the topic to which it writes a record for each call, with the producer of its own name", false, referenceDecoder(&f.publishTopic)},
+		{"answers", "when it does, if it publishes: buffered as soon as its producer has the record, or acknowledged; buffered", false, enumDecoder(&f.waitsForAck, enumChoice[bool]{"buffered", false}, enumChoice[bool]{"acknowledged", true})},
 	}}
 }
 
-func callsForm(dst *value[[]value[string]]) form { return listForm(dst, maxServices, referenceForm) }
-
-type fileServiceTime struct {
-	median, p99, mean value[time.Duration]
-	distribution      value[scenario.Distribution]
+func serviceCallsDecoder(dst *yamlValue[[]yamlValue[string]]) decoder {
+	return listDecoder(dst, maxServices, referenceDecoder)
 }
 
-func serviceTimeShape(f *fileServiceTime) shape {
-	return shape{"time", []field{
-		{"median", "which half of the calls exceed, as in 2 ms", false, durationForm(&f.median, 1)},
-		{"p99", "which one in a hundred exceeds, as in 20 ms", false, durationForm(&f.p99, 1)},
-		{"mean", "the mean, as in 2 ms", false, durationForm(&f.mean, 0)},
-		{"distribution", "how the time varies around its mean; fixed", false, wordForm(&f.distribution,
-			word[scenario.Distribution]{"fixed", scenario.FixedTime}, word[scenario.Distribution]{"exponential", scenario.ExponentialTime})},
+type rawServiceTime struct {
+	median, p99, mean yamlValue[time.Duration]
+	distribution      yamlValue[scenario.Distribution]
+}
+
+func serviceTimeSchema(f *rawServiceTime) mapSchema {
+	return mapSchema{"time", []mapField{
+		{"median", "which half of the calls exceed, as in 2 ms", false, durationDecoder(&f.median, 1)},
+		{"p99", "which one in a hundred exceeds, as in 20 ms", false, durationDecoder(&f.p99, 1)},
+		{"mean", "the mean, as in 2 ms", false, durationDecoder(&f.mean, 0)},
+		{"distribution", "how the time varies around its mean; fixed", false, enumDecoder(&f.distribution,
+			enumChoice[scenario.Distribution]{"fixed", scenario.FixedTime}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialTime})},
 	}}
 }
 
-type fileRequests struct {
-	name, to value[string]
-	fileLoad
-	arrivals         value[scenario.Arrivals]
-	timeout, backoff value[time.Duration]
-	retries, buffer  value[int]
+type rawRequestSource struct {
+	name, service yamlValue[string]
+	rawLoad
+	arrivals         yamlValue[scenario.Arrivals]
+	timeout, backoff yamlValue[time.Duration]
+	retries, buffer  yamlValue[int]
 }
 
-// requestsForm looks first at how large the records are that a rate in bytes has.
-func requestsForm(dst *value[fileRequests]) form {
-	f := mapForm(dst, requestsShape)
-	read := f.read
-	f.read = func(r *reader, what string, n *node) {
-		dst.is.record = cmp.Or(meanRecord(n), usualRequest)
-		read(r, what, n)
+// requestSourceDecoder decodes an entry of requests. It first reads the mean record size, which
+// converts rates in bytes.
+func requestSourceDecoder(dst *yamlValue[rawRequestSource]) decoder {
+	f := mapDecoder(dst, requestSourceSchema)
+	read := f.decode
+	f.decode = func(r *parser, label string, n *node) {
+		dst.val.meanRecordSize = cmp.Or(peekMeanRecordSize(n), defaultRequestSize)
+		read(r, label, n)
 	}
 	return f
 }
 
-func requestsShape(f *fileRequests) shape {
-	return shape{"requests", []field{
-		{"name", "who makes them, as in devices", true, nameForm(&f.name)},
-		{"to", "the service that they call", true, referenceForm(&f.to)},
-		{"rate", "how many come, as in 4000/s, or a curve as of a producer", true, f.rateForm()},
-		{"record_size", "of what a service publishes for one, as of a producer; 1 KiB", false, f.sizeForm()},
-		{"arrivals", "how they are spread over time; poisson", false, wordForm(&f.arrivals, word[scenario.Arrivals]{"poisson", scenario.Poisson}, word[scenario.Arrivals]{"even", scenario.Even})},
-		{"timeout", "after which a try is given up; never", false, durationForm(&f.timeout, 1)},
-		{"retries", "how often each is tried again; 0", false, wholeForm(&f.retries, 0, maxRetries)},
-		{"backoff", "how long it waits before that; 0 s", false, durationForm(&f.backoff, 0)},
-		{"buffer", "how many can wait for a retry, of all together: further ones are dropped; no limit", false, wholeForm(&f.buffer, 0, maxKeys)},
+func requestSourceSchema(f *rawRequestSource) mapSchema {
+	return mapSchema{"requests", []mapField{
+		{"name", "who makes them, as in devices", true, nameDecoder(&f.name)},
+		{"to", "the service that they call", true, referenceDecoder(&f.service)},
+		{"rate", "how many come, as in 4000/s, or a curve as of a producer", true, f.rateDecoder()},
+		{"record_size", "of what a service publishes for one, as of a producer; 1 KiB", false, f.recordSizeDecoder()},
+		{"arrivals", "how they are spread over time; poisson", false, enumDecoder(&f.arrivals, enumChoice[scenario.Arrivals]{"poisson", scenario.Poisson}, enumChoice[scenario.Arrivals]{"even", scenario.EvenlySpaced})},
+		{"timeout", "after which a try is given up; never", false, durationDecoder(&f.timeout, 1)},
+		{"retries", "how often each is tried again; 0", false, intDecoder(&f.retries, 0, maxCallRetries)},
+		{"backoff", "how long it waits before that; 0 s", false, durationDecoder(&f.backoff, 0)},
+		{"buffer", "how many can wait for a retry, of all together: further ones are dropped; no limit", false, intDecoder(&f.buffer, 0, maxKeys)},
 	}}
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// oldestKRaft is the first release of 3.x in which clusters without ZooKeeper were ready for
-// production (the release notes of 3.3).
-const oldestKRaft = 3
+// oldestKRaftMinor is the minor version of the first 3.x release in which KRaft was
+// production-ready (see the 3.3 release notes).
+const oldestKRaftMinor = 3
 
-// parseVersion finds whose rules a version of Kafka has, of 3.x those of 4.0. People and clouds write more than
-// the release line: 4.1.2, 4.1-IV1, 4.1.x.kraft.
+// parseVersion returns the modelled Kafka version for a version string. Versions 3.x map to 4.0.
+// Suffixes are accepted, as in 4.1.2, 4.1-IV1 and 4.1.x.kraft.
 func parseVersion(text string) (scenario.Version, error) {
 	found := regexp.MustCompile(`^(\d)\.(\d+)([.-].+)?$`).FindStringSubmatch(strings.TrimSpace(text))
 	if found == nil {
@@ -28,28 +28,28 @@ func parseVersion(text string) (scenario.Version, error) {
 		return 0, errors.New(`is not a version of Kafka; write it as in "4.3"`)
 	case major == "4" && n <= int(scenario.V43-scenario.V40):
 		return scenario.V40 + scenario.Version(n), nil
-	case major == "3" && n >= oldestKRaft:
+	case major == "3" && n >= oldestKRaftMinor:
 		return scenario.V40, nil
 	case major < "4":
-		return 0, fmt.Errorf(`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "4.0" for the nearest rules`, oldestKRaft)
+		return 0, fmt.Errorf(`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "4.0" for the nearest rules`, oldestKRaftMinor)
 	}
 	return 0, errors.New("is not known; write one of 4.0, 4.1, 4.2, 4.3")
 }
 
-func versionForm(dst *value[scenario.Version]) form {
-	return scalar(dst, parseVersion, func() *schema {
-		return &schema{OneOf: []*schema{
+func versionDecoder(dst *yamlValue[scenario.Version]) decoder {
+	return scalarDecoder(dst, parseVersion, func() *jsonSchema {
+		return &jsonSchema{OneOf: []*jsonSchema{
 			{Type: "string", Enum: []string{"3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3"}},
-			{Type: "number", Minimum: float(3.3), Maximum: float(4.3)},
+			{Type: "number", Minimum: floatPtr(3.3), Maximum: floatPtr(4.3)},
 		}}
 	})
 }
 
-// metadataForm is a metadata.version, by its name or its level, and whether clusters have eligible
-// leader replicas with it: from 4.1-IV0 on, which is level 26 (MetadataVersion.java,
-// EligibleLeaderReplicasVersion.java).
-func metadataForm(dst *value[bool]) form {
-	return scalar(dst, func(text string) (bool, error) {
+// metadataVersionDecoder decodes a metadata.version, given by name or by level, into whether it
+// enables eligible leader replicas. They are enabled from 4.1-IV0, which is level 26
+// (MetadataVersion.java, EligibleLeaderReplicasVersion.java).
+func metadataVersionDecoder(dst *yamlValue[bool]) decoder {
+	return scalarDecoder(dst, func(text string) (bool, error) {
 		if level, err := strconv.Atoi(text); err == nil {
 			return level >= 26, nil
 		}
@@ -57,5 +57,5 @@ func metadataForm(dst *value[bool]) form {
 			return false, errors.New(`is not a metadata.version; write it as in "4.1-IV0"`)
 		}
 		return text >= "4.1", nil
-	}, textForm(new(value[string])).schema)
+	}, stringDecoder(new(yamlValue[string])).schema)
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// seeds are files to begin fuzzing with: everything shipped, and everything
-// known to be broken.
-func seeds(f *testing.F) [][]byte {
+// seedCorpus returns the initial fuzz inputs: all shipped scenarios and all valid and invalid test
+// files.
+func seedCorpus(f *testing.F) [][]byte {
 	f.Helper()
 	var all [][]byte
 	for _, e := range shippedScenarios(f) {
@@ -34,14 +34,14 @@ func seeds(f *testing.F) [][]byte {
 		}
 		all = append(all, source)
 	}
-	return append(all, readShipped(f, "starter.yaml"), []byte(small))
+	return append(all, readShippedFile(f, "starter.yaml"), []byte(smallScenario))
 }
 
 func FuzzParse(f *testing.F) {
-	for _, source := range seeds(f) {
+	for _, source := range seedCorpus(f) {
 		f.Add(source)
 	}
-	accepts := shippedSchemaAccepts(f)
+	validate := newSchemaValidator(f)
 	f.Fuzz(func(t *testing.T, source []byte) {
 		spec, problems := Scenario("fuzz.yaml", source, Options{})
 		if (spec == nil) == (len(problems) == 0) {
@@ -56,20 +56,20 @@ func FuzzParse(f *testing.F) {
 		if spec == nil {
 			return
 		}
-		checkSpec(t, spec)
-		if err := accepts(source); err != nil {
+		checkSpecInvariants(t, spec)
+		if err := validate(source); err != nil {
 			t.Errorf("Parse accepts what the schema refuses: %v", err)
 		}
-		if spec.Text != string(source) { // passwords are hidden
-			if again, problems := Scenario("again.yaml", []byte(spec.Text), Options{}); len(problems) > 0 || again.SHA256 != spec.SHA256 {
+		if spec.Text != string(source) { // secrets have been redacted
+			if reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 				t.Errorf("what is shown means something else: %v\n%s", problems, spec.Text)
 			}
 		}
 	})
 }
 
-// checkSpec holds a Spec to what every model may rely on.
-func checkSpec(t *testing.T, s *scenario.Spec) {
+// checkSpecInvariants checks the invariants of a Spec that all models rely on.
+func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 	t.Helper()
 	if s.Duration <= 0 || s.Duration > quantity.MaxDuration || s.Warmup >= s.Duration || s.Drain < 0 || s.Replications < 1 || len(s.SHA256) != 64 || len(s.Clusters) == 0 {
 		t.Errorf("head: %+v", s)
@@ -105,7 +105,7 @@ func checkSpec(t *testing.T, s *scenario.Spec) {
 			t.Errorf("fault %+v", fault)
 		}
 	}
-	checkWays(t, s)
+	checkRoutingInvariants(t, s)
 	for _, o := range s.Objectives {
 		if o.Op == 0 || o.Metric == "" || (o.Aggregate == scenario.AggregateProbability) != (o.InnerOp != 0) {
 			t.Errorf("objective %+v", o)
@@ -113,15 +113,16 @@ func checkSpec(t *testing.T, s *scenario.Spec) {
 	}
 }
 
-// checkWays holds a Spec to where its records may go.
-func checkWays(t *testing.T, s *scenario.Spec) {
+// checkRoutingInvariants checks the destinations of producers, standbys, forwarding groups and
+// evacuations.
+func checkRoutingInvariants(t *testing.T, s *scenario.Spec) {
 	t.Helper()
 	for _, p := range s.Producers {
-		own := s.Topics[p.Topic].Cluster
-		if w := p.Writes(); w[0] != p.Topic || !slices.IsSorted(w) || slices.ContainsFunc(w, func(i int) bool { return s.Topics[i].Cluster != own }) {
+		cluster := s.Topics[p.Topic].Cluster
+		if w := p.TopicIndexes(); w[0] != p.Topic || !slices.IsSorted(w) || slices.ContainsFunc(w, func(i int) bool { return s.Topics[i].Cluster != cluster }) {
 			t.Errorf("producer %s writes to %v", p.Name, w)
 		}
-		if p.Standby != nil && s.Topics[p.Standby.Topic].Cluster == own {
+		if p.Standby != nil && s.Topics[p.Standby.Topic].Cluster == cluster {
 			t.Errorf("producer %s stands by for itself", p.Name)
 		}
 	}
@@ -154,13 +155,13 @@ func FuzzOverride(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for _, source := range [][]byte{[]byte(small), counted} {
+		for _, source := range [][]byte{[]byte(smallScenario), counted} {
 			spec, problems := Scenario("fuzz.yaml", source, Options{Overrides: []scenario.Override{o}})
 			if (spec == nil) == (len(problems) == 0) {
 				t.Fatalf("spec %v with %d problems", spec != nil, len(problems))
 			}
 			if spec != nil {
-				checkSpec(t, spec)
+				checkSpecInvariants(t, spec)
 			}
 			if text := RenderProblems(source, problems); strings.Contains(text, "fuzz.yaml:-") {
 				t.Errorf("an override's problem has a line of the file:\n%s", text)
@@ -178,8 +179,8 @@ func FuzzObjective(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		spec := &scenario.Spec{Clusters: []scenario.Cluster{{Brokers: make([]scenario.Broker, 3)}}}
-		s := &resolver{reader: &reader{}, spec: spec, file: &fileScenario{}}
-		o, err := s.objective(text)
+		s := &resolver{parser: &parser{}, spec: spec, file: &rawScenario{}}
+		o, err := s.parseObjective(text)
 		if err != nil {
 			return
 		}

@@ -13,56 +13,57 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// An autoscaler may be what a cluster has already: from: names the file. What that says is
-// turned into the language's own keys, which are read and checked as if they stood in the
-// scenario. Keys beside from: come before those of the file.
+// An autoscaler can be imported from an existing manifest with the from: key. The manifest is
+// translated into scenario keys, which are then decoded and validated as if they were written in
+// the scenario. Keys next to from: take precedence over the manifest.
 
-// A manifest is such a file while it is translated.
-type manifest struct {
-	own     *node // the autoscaler in the scenario
-	entries []entry
-	notes   []note // what it says and the model does not know
-	topic   string // whose lag alone counts; "" where it names none
-	metrics []followed
-	left    []note             // those that are not followed
-	reads   bool               // KEDA reads the lag itself, and the others stand beside it
-	renamed *node              // the name of the metric of which the scenario says what it is
-	pods    func(target *node) // finds what the pods request that the autoscaler names
+// A manifestImport holds the state of translating one manifest into scenario keys.
+type manifestImport struct {
+	scenarioNode       *node // the scenario's map that contains the from: key
+	entries            []mapEntry
+	notes              []note // parts of the manifest that are not modelled
+	topic              string // the only topic whose lag counts; "" if the manifest names none
+	metrics            []importedMetric
+	skippedMetrics     []note             // metrics that cannot be modelled
+	hasKafkaTrigger    bool               // KEDA reads the lag from Kafka, so all other metrics are additional
+	overriddenMetric   *node              // name of the metric whose meaning the scenario's metric: key defines
+	importPodResources func(target *node) // imports the CPU requests of the workload that the autoscaler targets
 }
 
-// A note is a sentence about something in a file.
+// A note is a message about a position in a file.
 type note struct {
-	at   place
+	pos  position
 	text string
 }
 
-// set adds a key of the language.
-func (m *manifest) set(key string, n *node) {
-	m.entries = append(m.entries, entry{key, n.at, n})
+// set adds a scenario key with the value n.
+func (m *manifestImport) set(key string, n *node) {
+	m.entries = append(m.entries, mapEntry{key, n.pos, n})
 }
 
-// say adds one with a value of our own.
-func (m *manifest) say(key, text string, at place) {
-	m.set(key, &node{kind: scalarNode, at: at, text: text})
+// setText adds a scenario key with a scalar value.
+func (m *manifestImport) setText(key, text string, pos position) {
+	m.set(key, &node{kind: scalarNode, pos: pos, text: text})
 }
 
-// notModelled ends a note about a key.
-const notModelled = " is not modelled, and left out"
+// notModelledSuffix ends the note about a manifest key that is ignored.
+const notModelledSuffix = " is not modelled, and left out"
 
-// A part translates the value of a key; nil stands for one that changes no decision.
-type part func(*node)
+// A keyHandler translates the value of one manifest key. A nil keyHandler marks a key that does not
+// affect the results.
+type keyHandler func(*node)
 
-// each hands the entries of a map to their parts, and notes those that nobody knows.
-func (m *manifest) each(n *node, path string, parts map[string]part) {
+// handleKeys passes each entry of a map to its handler, and adds a note for each key that has none.
+func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]keyHandler) {
 	for _, e := range n.entries {
-		handle, known := parts[e.key]
+		handle, known := handlers[e.key]
 		switch {
 		case !known:
-			text := path + e.key + notModelled
-			if near := diag.Suggest(e.key, slices.Sorted(maps.Keys(parts))); near != "" {
+			text := path + e.key + notModelledSuffix
+			if near := diag.Suggest(e.key, slices.Sorted(maps.Keys(handlers))); near != "" {
 				text += "; did you mean " + near + "?"
 			}
-			m.notes = append(m.notes, note{e.at, text})
+			m.notes = append(m.notes, note{e.pos, text})
 		case handle != nil && e.value.kind != emptyNode:
 			e.value.used = true
 			handle(e.value)
@@ -70,45 +71,47 @@ func (m *manifest) each(n *node, path string, parts map[string]part) {
 	}
 }
 
-// as copies a value under a key.
-func (m *manifest) as(key string) part {
+// copyAs returns a handler that copies the value unchanged to the given scenario key.
+func (m *manifestImport) copyAs(key string) keyHandler {
 	return func(n *node) {
-		n.useAll()
+		n.markAllUsed()
 		m.set(key, n)
 	}
 }
 
-// withFile is an autoscaler with what the file says that it names.
-func (r *reader) withFile(f *fileAutoscaler, n, from *node) *node {
-	textForm(&f.from).read(r, "from", from)
-	nothing := &node{kind: mapNode, at: n.at, entries: []entry{{"from", from.at, from}}}
-	if !f.from.known || r.read == nil {
-		return nothing
+// importAutoscaler returns the autoscaler node n merged with the keys of the manifest that its
+// from: key refers to.
+func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
+	stringDecoder(&f.from).decode(r, "from", from)
+	fallback := &node{kind: mapNode, pos: n.pos, entries: []mapEntry{{"from", from.pos, from}}}
+	if !f.from.valid || r.readFile == nil {
+		return fallback
 	}
-	source, err := r.read(f.from.is)
+	source, err := r.readFile(f.from.val)
 	if err != nil {
-		r.problem(from.at, "from: %v", err)
-		return nothing
+		r.errorf(from.pos, "from: %v", err)
+		return fallback
 	}
-	m := &manifest{own: n}
-	m.pods = func(target *node) { r.requested(m, f.from.is, from.at, source, target) }
+	m := &manifestImport{scenarioNode: n}
+	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, f.from.val, from.pos, source, target) }
 	before := len(r.problems)
-	if found := r.findManifest(f.from.is, from.at, source); found != nil {
-		r.translate(m, found)
-		r.settle(m)
+	if found := r.findAutoscalerManifest(f.from.val, from.pos, source); found != nil {
+		r.translateAutoscaler(m, found)
+		r.emitMetricKeys(m)
 	}
 	if len(r.problems) > before {
-		return nothing
+		return fallback
 	}
 	for _, e := range m.entries {
-		e.value.bare()
+		e.value.normalizeNumbers()
 	}
 	f.notes, f.topic = m.notes, m.topic
-	return m.merged()
+	return m.mergedNode()
 }
 
-// bare makes numbers of those in quotes, which templates often have, and of 24.0.
-func (n *node) bare() {
+// normalizeNumbers recursively unquotes numbers, which templates often quote, and turns 24.0 into
+// 24.
+func (n *node) normalizeNumbers() {
 	if n.quoted && quantity.IsNumber(n.text) {
 		n.quoted = false
 	}
@@ -116,150 +119,153 @@ func (n *node) bare() {
 		n.text = strings.TrimSuffix(n.text, ".0")
 	}
 	for _, e := range n.entries {
-		e.value.bare()
+		e.value.normalizeNumbers()
 	}
 	for _, item := range n.items {
-		item.bare()
+		item.normalizeNumbers()
 	}
 }
 
-// merged is the autoscaler with the keys of both, those of the scenario first.
-func (m *manifest) merged() *node {
-	both := *m.own
-	both.entries = slices.Clone(m.own.entries)
+// mergedNode returns the autoscaler with the keys of both the scenario and the manifest. The
+// scenario's keys take precedence.
+func (m *manifestImport) mergedNode() *node {
+	merged := *m.scenarioNode
+	merged.entries = slices.Clone(m.scenarioNode.entries)
 	kind := (&node{entries: m.entries}).get("kind")
-	of, _ := autoscale.Find(kind.text)
+	kindInfo, _ := autoscale.FindKind(kind.text)
 	for _, e := range m.entries {
-		name, _ := nameOf(e.key, of.Keys)
-		if !slices.ContainsFunc(m.own.entries, func(own entry) bool { n, _ := nameOf(own.key, of.Keys); return n == name }) {
-			both.entries = append(both.entries, e)
+		name, _ := canonicalAutoscalerKey(e.key, kindInfo.Keys)
+		if !slices.ContainsFunc(m.scenarioNode.entries, func(own mapEntry) bool { n, _ := canonicalAutoscalerKey(own.key, kindInfo.Keys); return n == name }) {
+			merged.entries = append(merged.entries, e)
 		}
 	}
-	return &both
+	return &merged
 }
 
-// findManifest finds the one thing in a file that says how to scale.
-func (r *reader) findManifest(name string, at place, source []byte) *node {
-	roots, others, ok := r.manifestFile(name, at, source, func(document string, kinds []string) bool {
+// findAutoscalerManifest returns the only autoscaler in a file. If there is none or more than one,
+// it reports a problem and returns nil.
+func (r *parser) findAutoscalerManifest(name string, pos position, source []byte) *node {
+	roots, otherKinds, ok := r.loadManifests(name, pos, source, func(document string, kinds []string) bool {
 		return strings.Contains(document, "TargetValue") || slices.Contains(kinds, "ScaledObject") || slices.Contains(kinds, "HorizontalPodAutoscaler")
 	})
 	if !ok {
 		return nil
 	}
 	if text := timeseries.Decode(source); isTerraform(text) {
-		root := terraform(text)
-		root.moveInto(name, 0, at)
-		r.kept(name).keep(0, root)
+		root := parseTerraform(text)
+		root.relocate(name, 0, pos)
+		r.importedFileByName(name).recordDocument(0, root)
 		roots = []*node{root}
 	} else if len(roots) == 0 && strings.Contains(text, "StepAdjustments") {
-		others = append(others, "a step scaling policy, for which kind: threshold has the keys")
+		otherKinds = append(otherKinds, "a step scaling policy, for which kind: threshold has the keys")
 	}
 	var found []*node
 	for _, root := range roots {
-		found = root.manifests(found)
+		found = root.collectAutoscalers(found)
 	}
-	found = r.policies(found, roots)
+	found = r.completeAWSPolicies(found, roots)
 	switch {
 	case len(found) == 1:
 		return found[0]
 	case len(found) > 1:
-		r.problem(found[1].at, "from: the file has %d autoscalers, and a group has one; save the one of this group in a file of its own", len(found))
-	case len(others) > 0:
-		r.problem(at, "from: %s has no ScaledObject, no HorizontalPodAutoscaler and no target tracking policy, but %s", name, strings.Join(others, ", "))
+		r.errorf(found[1].pos, "from: the file has %d autoscalers, and a group has one; save the one of this group in a file of its own", len(found))
+	case len(otherKinds) > 0:
+		r.errorf(pos, "from: %s has no ScaledObject, no HorizontalPodAutoscaler and no target tracking policy, but %s", name, strings.Join(otherKinds, ", "))
 	default:
-		r.problem(at, "from: %s has no ScaledObject of KEDA, no HorizontalPodAutoscaler and no target tracking policy of AWS", name)
+		r.errorf(pos, "from: %s has no ScaledObject of KEDA, no HorizontalPodAutoscaler and no target tracking policy of AWS", name)
 	}
 	return nil
 }
 
-// manifestFile reads the documents of a file that are wanted; others names the kinds of the
-// rest, which may hold what the reader refuses. What keeps it from reading is reported.
-func (r *reader) manifestFile(name string, at place, source []byte, wanted func(document string, kinds []string) bool) (roots []*node, others []string, ok bool) {
+// loadManifests parses the documents of a file that wanted selects, and reports any errors. The
+// other documents may use YAML that the parser rejects, so only their kinds are returned.
+func (r *parser) loadManifests(name string, pos position, source []byte, wanted func(document string, kinds []string) bool) (roots []*node, otherKinds []string, ok bool) {
 	find := regexp.MustCompile(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
-	for i, document := range documents(timeseries.Decode(source)) {
+	for i, document := range splitDocuments(timeseries.Decode(source)) {
 		var kinds []string
 		for _, kind := range find.FindAllStringSubmatch(document.text, -1) {
 			kinds = append(kinds, kind[1])
 		}
 		if !wanted(document.text, kinds) {
 			if len(kinds) > 0 {
-				others = append(others, "a "+kinds[0])
+				otherKinds = append(otherKinds, "a "+kinds[0])
 			}
 			continue
 		}
 		if before, _, template := strings.Cut(document.text, "{{"); template {
-			line := document.above + strings.Count(before, "\n") + 1
+			line := document.lineOffset + strings.Count(before, "\n") + 1
 			kinds = append(kinds, "scaledobject")
-			r.problem(at, "from: %s:%d: this is a template; save what `helm template` makes of it, or what `kubectl get %s NAME -o yaml` prints", name, line, strings.ToLower(kinds[0]))
+			r.errorf(pos, "from: %s:%d: this is a template; save what `helm template` makes of it, or what `kubectl get %s NAME -o yaml` prints", name, line, strings.ToLower(kinds[0]))
 			return nil, nil, false
 		}
-		inner := &reader{file: name}
-		root := loadYAML(inner, []byte(withoutTags(document.text)), place{})
-		for _, p := range inner.sorted() {
-			p.Line += document.above
-			r.problem(at, "%s", p.Error())
+		inner := &parser{file: name}
+		root := loadYAML(inner, []byte(stripCloudFormationTags(document.text)), position{})
+		for _, p := range inner.sortedProblems() {
+			p.Line += document.lineOffset
+			r.errorf(pos, "%s", p.Error())
 		}
 		if root == nil || len(inner.problems) > 0 {
 			return nil, nil, false
 		}
-		root.moveInto(name, document.above, at)
-		r.kept(name).keep(i, root)
+		root.relocate(name, document.lineOffset, pos)
+		r.importedFileByName(name).recordDocument(i, root)
 		roots = append(roots, root)
 	}
-	return roots, others, true
+	return roots, otherKinds, true
 }
 
-// moveInto gives all nodes of another file, which has lines above them, the place where the
-// scenario names it.
-func (n *node) moveInto(file string, above int, at place) {
-	move := func(p *place) {
-		within := fmt.Sprintf("%s:%d:%d", file, above+p.line, p.column)
-		*p = at
-		p.within = within
+// relocate sets the position of all nodes of an imported document to pos, where the scenario refers
+// to the file, and records their original position. lineOffset is the number of lines before the
+// document.
+func (n *node) relocate(file string, lineOffset int, pos position) {
+	move := func(p *position) {
+		within := fmt.Sprintf("%s:%d:%d", file, lineOffset+p.line, p.column)
+		*p = pos
+		p.importedFrom = within
 	}
-	move(&n.at)
+	move(&n.pos)
 	for i := range n.entries {
-		move(&n.entries[i].at)
-		n.entries[i].value.moveInto(file, above, at)
+		move(&n.entries[i].pos)
+		n.entries[i].value.relocate(file, lineOffset, pos)
 	}
 	for _, item := range n.items {
-		item.moveInto(file, above, at)
+		item.relocate(file, lineOffset, pos)
 	}
 }
 
-// manifests finds what can be translated.
-func (n *node) manifests(found []*node) []*node {
+// collectAutoscalers appends all supported autoscaler manifests in n to found.
+func (n *node) collectAutoscalers(found []*node) []*node {
 	kind := n.get("kind")
 	switch {
 	case n.kind == listNode:
 		for _, item := range n.items {
-			found = item.manifests(found)
+			found = item.collectAutoscalers(found)
 		}
 	case n.get("items") != nil:
-		return n.get("items").manifests(found)
-	case n.get("ScalingPolicies") != nil: // what describe-scaling-policies prints
-		return n.get("ScalingPolicies").manifests(found)
-	case n.get("Resources") != nil: // of CloudFormation
+		return n.get("items").collectAutoscalers(found)
+	case n.get("ScalingPolicies") != nil: // output of the AWS command describe-scaling-policies
+		return n.get("ScalingPolicies").collectAutoscalers(found)
+	case n.get("Resources") != nil: // a CloudFormation template
 		for _, e := range n.get("Resources").entries {
-			if properties := e.value.get("Properties"); properties != nil && properties.awsTarget() != nil {
+			if properties := e.value.get("Properties"); properties != nil && properties.targetTrackingConfig() != nil {
 				found = append(found, properties)
 			}
 		}
-	case kind != nil && (kind.text == "ScaledObject" || kind.text == "HorizontalPodAutoscaler"), n.awsTarget() != nil:
+	case kind != nil && (kind.text == "ScaledObject" || kind.text == "HorizontalPodAutoscaler"), n.targetTrackingConfig() != nil:
 		found = append(found, n)
 	}
 	return found
 }
 
-// translate reads a manifest of any sort.
-func (r *reader) translate(m *manifest, n *node) {
+// translateAutoscaler translates an AWS policy, a KEDA ScaledObject or a HorizontalPodAutoscaler.
+func (r *parser) translateAutoscaler(m *manifestImport, n *node) {
 	kind := n.get("kind")
 	switch {
 	case kind == nil:
-		r.awsPolicy(m, n)
+		r.translateAWSPolicy(m, n)
 	case kind.text == "ScaledObject":
-		r.scaledObject(m, n)
+		r.translateScaledObject(m, n)
 	default:
-		r.podAutoscaler(m, n)
+		r.translateHPA(m, n)
 	}
 }

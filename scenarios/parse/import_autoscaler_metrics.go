@@ -7,124 +7,129 @@ import (
 	"unicode"
 )
 
-// An autoscaler of a cluster follows a metric by the name that somebody's monitoring gives it. What
-// such a metric measures is never told from words in its name: a table says it.
+// A real autoscaler refers to a metric by the name that a monitoring system gives it. A table of
+// known names determines what each metric measures.
 
-// A signal is what a metric measures.
-type signal struct {
-	name string // as its exporter writes it
-	is   string // lag in records, lag_time, records_per_second, cpu; "": nothing that members change
-	unit string // of a lag_time
-	of   scope
+// A monitoringMetric describes what a metric of an external monitoring system measures.
+type monitoringMetric struct {
+	name        string // as the exporter spells it
+	measures    string // lag (in records), lag_time, records_per_second or cpu; "" if scaling does not affect the metric
+	unit        string // time unit, for lag_time only
+	granularity metricGranularity
 }
 
-// A scope is what one value of a metric is of.
-type scope uint8
+// A metricGranularity is the entity that one value of a metric describes.
+type metricGranularity uint8
 
 const (
-	ofPartition scope = iota + 1 // there is a value for each
-	ofWorst                      // the partition that is furthest behind
-	ofMember
-	ofGroup // all partitions that it reads, or those of a topic
+	perPartition   metricGranularity = iota + 1 // one value per partition
+	worstPartition                              // one value, for the partition with the highest lag
+	perMember
+	perGroup // one value for all partitions of the group, or of one topic
 )
 
-// signals are the metrics that are known, by their source.
-func signals() []signal {
-	all := []signal{
-		// kafka_exporter, README.md; Strimzi's Kafka Exporter and Amazon's managed collector are the same.
-		{"kafka_consumergroup_lag", "lag", "", ofPartition},
-		{"kafka_consumergroup_lag_sum", "lag", "", ofGroup},
-		{"kafka_consumergroupzookeeper_lag_zookeeper", "lag", "", ofPartition},
-		// kafka-lag-exporter, README.md, Metrics.
-		{"kafka_consumergroup_group_lag", "lag", "", ofPartition},
-		{"kafka_consumergroup_group_max_lag", "lag", "", ofWorst},
-		{"kafka_consumergroup_group_sum_lag", "lag", "", ofGroup},
-		{"kafka_consumergroup_group_topic_sum_lag", "lag", "", ofGroup},
-		{"kafka_consumergroup_group_lag_seconds", "lag_time", "s", ofPartition},
-		{"kafka_consumergroup_group_max_lag_seconds", "lag_time", "s", ofWorst},
-		// kminion, docs/metrics.md; its namespace may be another.
-		{"kminion_kafka_consumer_group_topic_partition_lag", "lag", "", ofPartition},
-		{"kminion_kafka_consumer_group_topic_lag", "lag", "", ofGroup},
-		{"kafka_consumer_group_topic_partition_lag", "lag", "", ofPartition},
-		{"kafka_consumer_group_topic_lag", "lag", "", ofGroup},
-		// Burrow, core/internal/httpserver/prometheus.go, and burrow_exporter, metrics.go.
-		{"burrow_kafka_consumer_partition_lag", "lag", "", ofPartition},
-		{"burrow_kafka_consumer_lag_total", "lag", "", ofGroup},
-		{"kafka_burrow_partition_lag", "lag", "", ofPartition},
-		{"kafka_burrow_total_lag", "lag", "", ofGroup},
-		// OpenTelemetry's collector, kafkametricsreceiver, documentation.md.
-		{"kafka.consumer_group.lag", "lag", "", ofPartition},
-		{"kafka.consumer_group.lag_sum", "lag", "", ofGroup},
-		// Kommitted, METRICS.md.
-		{"kmtd_kafka_consumer_partition_lag_offset", "lag", "", ofPartition},
-		{"kmtd_kafka_consumer_partition_lag_milliseconds", "lag_time", "ms", ofPartition},
-		// Datadog, kafka_consumer/metadata.csv and kafka/metadata.csv.
-		{"kafka.consumer_lag", "lag", "", ofPartition},
-		{"kafka.estimated_consumer_lag", "lag_time", "s", ofPartition},
-		{"kafka.consumer.max_lag", "lag", "", ofWorst},
-		{"kafka.consumer.messages_in", "records_per_second", "", ofMember},
-		{"kafka.consumer.records_consumed", "records_per_second", "", ofMember},
-		// CloudWatch, Amazon MSK Metrics for Monitoring with CloudWatch (metrics-details).
-		{"SumOffsetLag", "lag", "", ofGroup},
-		{"MaxOffsetLag", "lag", "", ofWorst},
-		{"OffsetLag", "lag", "", ofPartition},
-		{"EstimatedMaxTimeLag", "lag_time", "s", ofWorst},
-		{"EstimatedTimeLag", "lag_time", "s", ofPartition},
-		// Application Auto Scaling and EC2 Auto Scaling, PredefinedMetricType; CloudWatch's own name.
-		{"ECSServiceAverageCPUUtilization", "cpu", "", ofMember},
-		{"ASGAverageCPUUtilization", "cpu", "", ofMember},
-		{"EC2SpotFleetRequestAverageCPUUtilization", "cpu", "", ofMember},
-		{"CPUUtilization", "cpu", "", ofMember},
-		{"ECSServiceAverageMemoryUtilization", "", "", ofMember},
-		{"ALBRequestCountPerTarget", "", "", ofMember},
-		{"KafkaBrokerStorageUtilization", "", "", ofMember},
-		// Kubernetes, ResourceMetricSource.
-		{"cpu", "cpu", "", ofMember},
-		{"memory", "", "", ofMember},
+// knownMonitoringMetrics returns the table of recognized metrics, grouped by exporter.
+func knownMonitoringMetrics() []monitoringMetric {
+	all := []monitoringMetric{
+		// kafka_exporter, README.md. Strimzi's Kafka Exporter and Amazon's managed collector use
+		// the same names.
+		{"kafka_consumergroup_lag", "lag", "", perPartition},
+		{"kafka_consumergroup_lag_sum", "lag", "", perGroup},
+		{"kafka_consumergroupzookeeper_lag_zookeeper", "lag", "", perPartition},
+		// Metrics of kafka-lag-exporter (README.md, Metrics).
+		{"kafka_consumergroup_group_lag", "lag", "", perPartition},
+		{"kafka_consumergroup_group_max_lag", "lag", "", worstPartition},
+		{"kafka_consumergroup_group_sum_lag", "lag", "", perGroup},
+		{"kafka_consumergroup_group_topic_sum_lag", "lag", "", perGroup},
+		{"kafka_consumergroup_group_lag_seconds", "lag_time", "s", perPartition},
+		{"kafka_consumergroup_group_max_lag_seconds", "lag_time", "s", worstPartition},
+		// kminion, docs/metrics.md. The kminion_ namespace is configurable.
+		{"kminion_kafka_consumer_group_topic_partition_lag", "lag", "", perPartition},
+		{"kminion_kafka_consumer_group_topic_lag", "lag", "", perGroup},
+		{"kafka_consumer_group_topic_partition_lag", "lag", "", perPartition},
+		{"kafka_consumer_group_topic_lag", "lag", "", perGroup},
+		// Metrics of Burrow (core/internal/httpserver/prometheus.go) and burrow_exporter
+		// (metrics.go).
+		{"burrow_kafka_consumer_partition_lag", "lag", "", perPartition},
+		{"burrow_kafka_consumer_lag_total", "lag", "", perGroup},
+		{"kafka_burrow_partition_lag", "lag", "", perPartition},
+		{"kafka_burrow_total_lag", "lag", "", perGroup},
+		// Metrics of the OpenTelemetry collector's kafkametricsreceiver (documentation.md).
+		{"kafka.consumer_group.lag", "lag", "", perPartition},
+		{"kafka.consumer_group.lag_sum", "lag", "", perGroup},
+		// Metrics of the Kommitted exporter (METRICS.md).
+		{"kmtd_kafka_consumer_partition_lag_offset", "lag", "", perPartition},
+		{"kmtd_kafka_consumer_partition_lag_milliseconds", "lag_time", "ms", perPartition},
+		// Metrics of Datadog (kafka_consumer/metadata.csv and kafka/metadata.csv).
+		{"kafka.consumer_lag", "lag", "", perPartition},
+		{"kafka.estimated_consumer_lag", "lag_time", "s", perPartition},
+		{"kafka.consumer.max_lag", "lag", "", worstPartition},
+		{"kafka.consumer.messages_in", "records_per_second", "", perMember},
+		{"kafka.consumer.records_consumed", "records_per_second", "", perMember},
+		// CloudWatch metrics of Amazon MSK ("Amazon MSK Metrics for Monitoring with CloudWatch",
+		// metrics-details).
+		{"SumOffsetLag", "lag", "", perGroup},
+		{"MaxOffsetLag", "lag", "", worstPartition},
+		{"OffsetLag", "lag", "", perPartition},
+		{"EstimatedMaxTimeLag", "lag_time", "s", worstPartition},
+		{"EstimatedTimeLag", "lag_time", "s", perPartition},
+		// PredefinedMetricType of Application Auto Scaling and EC2 Auto Scaling, and CloudWatch's
+		// name for CPU usage.
+		{"ECSServiceAverageCPUUtilization", "cpu", "", perMember},
+		{"ASGAverageCPUUtilization", "cpu", "", perMember},
+		{"EC2SpotFleetRequestAverageCPUUtilization", "cpu", "", perMember},
+		{"CPUUtilization", "cpu", "", perMember},
+		{"ECSServiceAverageMemoryUtilization", "", "", perMember},
+		{"ALBRequestCountPerTarget", "", "", perMember},
+		{"KafkaBrokerStorageUtilization", "", "", perMember},
+		// Kubernetes resource metrics (ResourceMetricSource).
+		{"cpu", "cpu", "", perMember},
+		{"memory", "", "", perMember},
 	}
-	// The Java client's consumer-fetch-manager-metrics (FetchMetricsRegistry.java) as Micrometer,
-	// Strimzi's rules for Kafka Connect, the JMX exporter's default format and OpenTelemetry write them. Those
-	// that exist for a client and for each partition are the partitions' (KafkaMetrics.java; OpenTelemetry's
-	// README, Configuring JMX Metrics).
+	// The Java client's consumer-fetch-manager-metrics (FetchMetricsRegistry.java), with the
+	// prefixes of Micrometer, Strimzi's rules for Kafka Connect, the JMX exporter's default format
+	// and OpenTelemetry. A metric that exists both per client and per partition is exported per
+	// partition (KafkaMetrics.java; OpenTelemetry's README, Configuring JMX Metrics).
 	for _, prefix := range []string{"kafka_consumer_fetch_manager_", "kafka_consumer_consumer_fetch_manager_metrics_", "kafka_consumer_fetch_manager_metrics_", "kafka_consumer_"} {
 		all = append(
 			all,
-			signal{prefix + "records_lag", "lag", "", ofPartition}, signal{prefix + "records_lag_max", "lag", "", ofPartition},
-			signal{prefix + "records_lag_avg", "lag", "", ofPartition},
-			signal{prefix + "records_consumed_rate", "records_per_second", "", ofMember},
-			// Counters are renamed for their rate, as prometheus-adapter's docs/config.md does.
-			signal{prefix + "records_consumed_per_second", "records_per_second", "", ofMember},
+			monitoringMetric{prefix + "records_lag", "lag", "", perPartition}, monitoringMetric{prefix + "records_lag_max", "lag", "", perPartition},
+			monitoringMetric{prefix + "records_lag_avg", "lag", "", perPartition},
+			monitoringMetric{prefix + "records_consumed_rate", "records_per_second", "", perMember},
+			// prometheus-adapter exposes the rate of a counter with the suffix _per_second (its
+			// docs/config.md).
+			monitoringMetric{prefix + "records_consumed_per_second", "records_per_second", "", perMember},
 		)
 	}
 	return all
 }
 
-// signalCalled finds a metric by its name, in whose writing capitals, dots and underscores differ
-// from one monitoring to another.
-func signalCalled(name string) (signal, bool) {
-	if parts := strings.Split(name, "|"); len(parts) == 3 { // prometheus.googleapis.com|NAME|gauge
+// lookupMonitoringMetric finds a metric by name. It ignores case and separators, which differ
+// between monitoring systems.
+func lookupMonitoringMetric(name string) (monitoringMetric, bool) {
+	if parts := strings.Split(name, "|"); len(parts) == 3 { // Google Cloud's format: prometheus.googleapis.com|NAME|gauge
 		name = parts[1]
 	}
-	if regexp.MustCompile(`^s\d+-(apache-)?kafka-`).MatchString(name) { // of the HPA that KEDA makes (GenerateMetricNameWithIndex)
-		return signal{name, "lag", "", ofGroup}, true
+	if regexp.MustCompile(`^s\d+-(apache-)?kafka-`).MatchString(name) { // metric of the HPA that KEDA creates (GenerateMetricNameWithIndex)
+		return monitoringMetric{name, "lag", "", perGroup}, true
 	}
-	plain := squashed(name)
-	if cloud, is := strings.CutPrefix(plain, "awskafka"); is { // Datadog's and the exporters' for CloudWatch
-		plain = cloud
+	normalized := normalizeMetricName(name)
+	if cloud, ok := strings.CutPrefix(normalized, "awskafka"); ok { // prefix that Datadog and CloudWatch exporters add
+		normalized = cloud
 		for _, statistic := range []string{"average", "maximum", "minimum", "sum"} {
-			plain = strings.TrimSuffix(plain, statistic)
+			normalized = strings.TrimSuffix(normalized, statistic)
 		}
 	}
-	all := signals()
-	i := slices.IndexFunc(all, func(s signal) bool { return squashed(s.name) == plain })
+	all := knownMonitoringMetrics()
+	i := slices.IndexFunc(all, func(s monitoringMetric) bool { return normalizeMetricName(s.name) == normalized })
 	if i < 0 {
-		return signal{}, false
+		return monitoringMetric{}, false
 	}
 	return all[i], true
 }
 
-// squashed is a name without its case and what stands between words.
-func squashed(name string) string {
+// normalizeMetricName returns name in lower case, with only its letters and digits.
+func normalizeMetricName(name string) string {
 	return strings.Map(func(c rune) rune {
 		if unicode.IsLetter(c) || unicode.IsDigit(c) {
 			return unicode.ToLower(c)
@@ -133,42 +138,42 @@ func squashed(name string) string {
 	}, name)
 }
 
-// byItsWords is what a metric was taken for by words in its name, before there was a table: a file
-// that ran then runs on. A time is told by whole words alone.
-func byItsWords(name string) (signal, bool) {
+// guessMetricFromName guesses what an unknown metric measures from the words in its name. It keeps
+// scenarios working that predate the table of known metrics. Time units must match whole words.
+func guessMetricFromName(name string) (monitoringMetric, bool) {
 	lower := strings.ToLower(name)
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(lower, w) })
 	}
-	words := strings.FieldsFunc(snake(name), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
-	hasWord := func(these ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(these, w) })
+	words := strings.FieldsFunc(toSnakeCase(name), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
+	hasWord := func(candidates ...string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(candidates, w) })
 	}
-	s := signal{name: name, of: ofMember}
+	s := monitoringMetric{name: name, granularity: perMember}
 	switch {
 	case has("cpu"):
-		s.is = "cpu"
+		s.measures = "cpu"
 	case !has("lag", "backlog") && has("record", "message", "event") && has("rate", "second", "throughput"):
-		s.is, s.of = "records_per_second", ofMember
+		s.measures, s.granularity = "records_per_second", perMember
 	case !has("lag", "backlog"):
-		return signal{}, false
+		return monitoringMetric{}, false
 	case hasWord("ms", "millis", "milliseconds"):
-		s.is, s.unit = "lag_time", "ms"
+		s.measures, s.unit = "lag_time", "ms"
 	case hasWord("s", "sec", "seconds", "time", "age"):
-		s.is, s.unit = "lag_time", "s"
+		s.measures, s.unit = "lag_time", "s"
 	default:
-		s.is = "lag"
+		s.measures = "lag"
 	}
 	return s, true
 }
 
-// LagMetric is what a metric of somebody's monitoring says of a group's lag, in the words of an
-// autoscaler: total_lag, max_lag (of the partition that is furthest behind) or lag_time; "" if it
-// is not known as one. What has a value for each partition is added up.
+// LagMetric maps the name of a monitoring metric to the autoscaler metric that it measures:
+// total_lag, max_lag (the partition with the highest lag) or lag_time. Per-partition values are
+// summed. It returns "" if the name is not a known lag metric.
 func LagMetric(name string) string {
-	s, known := signalCalled(name)
-	if !known || s.is != "lag" && s.is != "lag_time" {
+	s, known := lookupMonitoringMetric(name)
+	if !known || s.measures != "lag" && s.measures != "lag_time" {
 		return ""
 	}
-	return s.measured(added)
+	return s.scenarioMetric(aggregateSum)
 }

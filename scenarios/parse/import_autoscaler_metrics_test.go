@@ -9,45 +9,46 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// hpaOn is a HorizontalPodAutoscaler with one metric or several, as manifests have them.
-func hpaOn(metrics string) string {
+// hpaManifest returns a HorizontalPodAutoscaler manifest with the given metrics.
+func hpaManifest(metrics string) string {
 	return "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec:\n  scaleTargetRef: {kind: Deployment, name: billing}\n  maxReplicas: 4\n  metrics: [" + metrics + "]\n"
 }
 
-// means checks that a file means what the language says in its own keys, and which warnings it has: a
-// doubt begins with "!".
-func means(t *testing.T, file, beside, own string, warnings ...string) {
+// checkImportedAutoscaler checks that importing file gives the same autoscaler as the scenario keys
+// in equivalent, with the expected warnings. A warning that starts with "!" must be a caveat.
+func checkImportedAutoscaler(t *testing.T, file, extraKeys, equivalent string, warnings ...string) {
 	t.Helper()
-	spec, problems := fromFile("{from: x.yaml"+beside+"}", []byte(file))
+	spec, problems := parseWithAutoscalerFile("{from: x.yaml"+extraKeys+"}", []byte(file))
 	if len(problems) > 0 {
 		t.Errorf("%s: %v", file, problems)
 		return
 	}
-	same := mustParse(t, small, "consumers.readers.autoscaler="+own)
-	if got, want := spec.Groups[0].Autoscaler, same.Groups[0].Autoscaler; !reflect.DeepEqual(got, want) {
+	expected := mustParse(t, smallScenario, "consumers.readers.autoscaler="+equivalent)
+	if got, want := spec.Groups[0].Autoscaler, expected.Groups[0].Autoscaler; !reflect.DeepEqual(got, want) {
 		t.Errorf("%s:\n%+v, want\n%+v", file, got, want)
 	}
-	said := slices.DeleteFunc(spec.Warnings, func(w scenario.Problem) bool { // of what the file says, and not of what that comes to
-		return slices.ContainsFunc(same.Warnings, func(s scenario.Problem) bool { return strings.HasSuffix(w.Message, s.Message) })
+	importWarnings := slices.DeleteFunc(spec.Warnings, func(w scenario.Problem) bool { // keep only the warnings caused by the import
+		return slices.ContainsFunc(expected.Warnings, func(s scenario.Problem) bool { return strings.HasSuffix(w.Message, s.Message) })
 	})
 	for i, want := range warnings {
-		want, doubt := strings.CutPrefix(want, "!")
-		if i >= len(said) || !strings.Contains(said[i].Message, want) || said[i].Doubt != doubt {
-			t.Errorf("%s: no warning %q (doubt: %v) in %+v", file, want, doubt, said)
+		want, isCaveat := strings.CutPrefix(want, "!")
+		if i >= len(importWarnings) || !strings.Contains(importWarnings[i].Message, want) || importWarnings[i].Doubt != isCaveat {
+			t.Errorf("%s: no warning %q (doubt: %v) in %+v", file, want, isCaveat, importWarnings)
 		}
 	}
-	if len(said) != len(warnings) {
-		t.Errorf("%s: %d warnings, want %d: %+v", file, len(said), len(warnings), said)
+	if len(importWarnings) != len(warnings) {
+		t.Errorf("%s: %d warnings, want %d: %+v", file, len(importWarnings), len(warnings), importWarnings)
 	}
 }
 
-// A metric is known by its name in a table, and an HPA takes it as its type says.
-func TestWhatAnHPAFollows(t *testing.T) {
+// The metric name is looked up in the table of known metrics, and the HPA's target type determines
+// how it is used.
+func TestImportsHPAMetrics(t *testing.T) {
 	t.Parallel()
 	const lag = "{kind: hpa, metric: lag, target: 20000, max: 4}"
 	for _, c := range []struct {
-		metric, own string
-		warnings    []string
+		metric, equivalent string
+		warnings           []string
 	}{
 		{`{type: Pods, pods: {metric: {name: kafka_consumergroup_lag}, target: {type: AverageValue, averageValue: "20000"}}}`, lag, nil},
 		{`{type: Object, object: {describedObject: {kind: Service, name: kafka-exporter}, metric: {name: kafka_consumergroup_lag}, target: {type: AverageValue, averageValue: 20k}}}`, lag, nil},
@@ -60,39 +61,39 @@ func TestWhatAnHPAFollows(t *testing.T) {
 		{`{type: Pods, pods: {metric: {name: kafka_consumer_records_consumed_rate}, target: {averageValue: "850"}}}`, "{kind: hpa, metric: records_per_second, target: 850/s, max: 4}", nil},
 		{`{type: Pods, pods: {metric: {name: kafka_consumer_fetch_manager_records_lag_max}, target: {averageValue: "20000"}}}`, lag, []string{"as prometheus-adapter's own rules add them up"}},
 		{`{type: External, external: {metric: {name: kafka_consumergroup_group_lag_seconds}, target: {value: "30"}}}`, "{kind: hpa, metric: lag_time, target: 30 s, max: 4}", []string{"!has a time for each partition"}},
-		// The name had "age" in it, and was taken for a time.
+		// Regression test: "average" contains "age", but must not be read as a time.
 		{`{type: Pods, pods: {metric: {name: orders_lag_average}, target: {averageValue: 20k}}}`, lag, []string{`!"orders_lag_average" is no metric that is known here, and taken for records of lag`}},
 		{`{type: Pods, pods: {metric: {name: orders_lag_ms}, target: {averageValue: 20k}}}`, "{kind: hpa, metric: lag_time, target: 20 s, max: 4}", []string{"!taken for how long the oldest record waits"}},
 	} {
-		means(t, hpaOn(c.metric), "", c.own, c.warnings...)
+		checkImportedAutoscaler(t, hpaManifest(c.metric), "", c.equivalent, c.warnings...)
 	}
-	// What the scenario says beside from: is about the metric that is not known.
-	means(t, hpaOn(`{type: Resource, resource: {name: memory, target: {type: Utilization, averageUtilization: 80}}}, {type: External, external: {metric: {name: behind}, target: {value: "90"}}}`),
+	// A metric: key next to from: applies to the unknown metric.
+	checkImportedAutoscaler(t, hpaManifest(`{type: Resource, resource: {name: memory, target: {type: Utilization, averageUtilization: 80}}}, {type: External, external: {metric: {name: behind}, target: {value: "90"}}}`),
 		", metric: max_lag", "{kind: hpa, metric: max_lag, target: 90, max: 4}", `!"memory" is not modelled. It is left out here`)
 }
 
-// Of several metrics the one counts that asks for most members, and cpu is a share of what the pod
-// requests.
-func TestWhatAnHPAMakesOfCPU(t *testing.T) {
+// An HPA keeps all its metrics, and CPU utilization is relative to the pod's CPU request.
+func TestImportsHPACPUTargets(t *testing.T) {
 	t.Parallel()
 	const (
 		share = `{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 70}}}`
 		both  = `{type: External, external: {metric: {name: kafka_consumergroup_lag}, target: {averageValue: 5k}}}, ` + share
 		pods  = "---\nkind: Deployment\nmetadata: {name: billing}\nspec: {template: {spec: {containers: [{name: app, resources: {requests: {cpu: 250m}, limits: {cpu: 500m}}}]}}}\n"
 	)
-	means(t, hpaOn(share), "", "{kind: hpa, metric: cpu, target: 70 %, max: 4}", "!the file does not say how much that is")
-	means(t, hpaOn(share), ", requests: 500m", "{kind: hpa, metric: cpu, target: 70 %, requests: 0.5, max: 4}")
-	means(t, hpaOn(share)+pods, "", "{kind: hpa, metric: cpu, target: 70 %, requests: 250m, limits: 500m, max: 4}")
-	means(t, hpaOn(both)+pods, "", "{kind: hpa, metric: lag, target: 5000, also: [{metric: cpu, target: 70 %}], requests: 250m, limits: 500m, max: 4}")
-	means(t, hpaOn(`{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 350m}}}`)+pods, "", "{kind: hpa, metric: cpu, target: 140 %, requests: 250m, limits: 500m, max: 4}")
-	means(t, hpaOn("")+pods, "", "{kind: hpa, metric: cpu, target: 80 %, requests: 250m, limits: 500m, max: 4}")
-	if shows := autoscaled(t, "{kind: hpa, metric: cpu, target: 70 %, requests: 250m, limits: 500m, max: 4}").Parameters["busy_shows"]; shows != 2 {
-		t.Errorf("a member that works all the time shows %v of what it requests, want 2", shows)
+	checkImportedAutoscaler(t, hpaManifest(share), "", "{kind: hpa, metric: cpu, target: 70 %, max: 4}", "!the file does not say how much that is")
+	checkImportedAutoscaler(t, hpaManifest(share), ", requests: 500m", "{kind: hpa, metric: cpu, target: 70 %, requests: 0.5, max: 4}")
+	checkImportedAutoscaler(t, hpaManifest(share)+pods, "", "{kind: hpa, metric: cpu, target: 70 %, requests: 250m, limits: 500m, max: 4}")
+	checkImportedAutoscaler(t, hpaManifest(both)+pods, "", "{kind: hpa, metric: lag, target: 5000, also: [{metric: cpu, target: 70 %}], requests: 250m, limits: 500m, max: 4}")
+	checkImportedAutoscaler(t, hpaManifest(`{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 350m}}}`)+pods, "", "{kind: hpa, metric: cpu, target: 140 %, requests: 250m, limits: 500m, max: 4}")
+	checkImportedAutoscaler(t, hpaManifest("")+pods, "", "{kind: hpa, metric: cpu, target: 80 %, requests: 250m, limits: 500m, max: 4}")
+	if busyUtilization := mustParseAutoscaler(t, "{kind: hpa, metric: cpu, target: 70 %, requests: 250m, limits: 500m, max: 4}").Parameters["busy_shows"]; busyUtilization != 2 {
+		t.Errorf("a member that works all the time shows %v of what it requests, want 2", busyUtilization)
 	}
 }
 
-// What KEDA reads itself is bound by the partitions; what it asks somebody's monitoring is not.
-func TestWhatKedaFollows(t *testing.T) {
+// The lag that KEDA reads from Kafka is capped by the partition count. Lag from a monitoring query
+// is not.
+func TestImportsKEDATriggers(t *testing.T) {
 	t.Parallel()
 	object := func(triggers string) string {
 		return "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nspec:\n  scaleTargetRef: {name: billing}\n  maxReplicaCount: 4\n  triggers: [" + triggers + "]\n"
@@ -101,7 +102,7 @@ func TestWhatKedaFollows(t *testing.T) {
 		return object(`{type: prometheus, metadata: {serverAddress: "http://prometheus:9090", threshold: "5000", query: '` + query + `'}}`)
 	}
 	const lag = "{kind: keda, metric: total_lag, lag_threshold: 5000, max: 4}"
-	for query, own := range map[string]string{
+	for query, equivalent := range map[string]string{
 		`sum(kafka_consumergroup_lag{consumergroup="billing", topic=~"a|b"})`:                lag,
 		`sum by (topic) (kafka_consumergroup_lag{consumergroup="billing"} > 0) or vector(0)`: lag,
 		`ceil(sum(avg_over_time(kafka_consumergroup_lag[2m])))`:                              lag,
@@ -111,18 +112,18 @@ func TestWhatKedaFollows(t *testing.T) {
 		`max(kafka_consumergroup_group_lag_seconds)`:                                         "{kind: keda, metric: lag_time, lag_threshold: 5000 s, max: 4}",
 		`sum(rate(kafka_consumer_fetch_manager_records_consumed_total[1m]))`:                 "{kind: keda, metric: records_per_second, lag_threshold: 5000/s, max: 4}",
 	} {
-		means(t, prometheus(query), "", own)
+		checkImportedAutoscaler(t, prometheus(query), "", equivalent)
 	}
 	const kafka = `{type: apache-kafka, metadata: {bootstrapServers: "k:9092", consumerGroup: billing, lagThreshold: "50"}}`
-	means(t, object(kafka), "", "{kind: keda, lag_threshold: 50, max: 4}")
-	means(t, object(kafka+`, {type: cpu, metricType: Utilization, metadata: {value: "60"}}`), ", requests: 1", "{kind: keda, lag_threshold: 50, also: [{metric: cpu, target: 60 %}], requests: 1, max: 4}")
-	means(t, object(kafka+`, {type: cron, metadata: {timezone: UTC}}`), "", "{kind: keda, lag_threshold: 50, max: 4}", "!the trigger of type cron is not modelled")
-	means(t, object(`{type: aws-cloudwatch, metadata: {namespace: AWS/Kafka, metricName: SumOffsetLag, targetMetricValue: "5000", activationTargetMetricValue: "10"}}`), "",
+	checkImportedAutoscaler(t, object(kafka), "", "{kind: keda, lag_threshold: 50, max: 4}")
+	checkImportedAutoscaler(t, object(kafka+`, {type: cpu, metricType: Utilization, metadata: {value: "60"}}`), ", requests: 1", "{kind: keda, lag_threshold: 50, also: [{metric: cpu, target: 60 %}], requests: 1, max: 4}")
+	checkImportedAutoscaler(t, object(kafka+`, {type: cron, metadata: {timezone: UTC}}`), "", "{kind: keda, lag_threshold: 50, max: 4}", "!the trigger of type cron is not modelled")
+	checkImportedAutoscaler(t, object(`{type: aws-cloudwatch, metadata: {namespace: AWS/Kafka, metricName: SumOffsetLag, targetMetricValue: "5000", activationTargetMetricValue: "10"}}`), "",
 		"{kind: keda, metric: total_lag, lag_threshold: 5000, activation_lag_threshold: 10, max: 4}")
-	means(t, object(`{type: datadog, metricType: Value, metadata: {query: "avg:kafka.consumer_lag{consumer_group:billing}", queryValue: "5000"}}`), "",
+	checkImportedAutoscaler(t, object(`{type: datadog, metricType: Value, metadata: {query: "avg:kafka.consumer_lag{consumer_group:billing}", queryValue: "5000"}}`), "",
 		"{kind: keda, metric: average_lag, metric_type: value, lag_threshold: 5000, max: 4}")
-	means(t, prometheus(`sum(backlog) / 2`), ", metric: total_lag", lag)
-	if _, problems := fromFile("{from: x.yaml}", []byte(prometheus(`sum(kafka_consumergroup_lag) / 2`))); len(problems) != 1 || !strings.Contains(problems[0].Message, "say what it measures in the scenario, beside from, as in metric: total_lag") {
+	checkImportedAutoscaler(t, prometheus(`sum(backlog) / 2`), ", metric: total_lag", lag)
+	if _, problems := parseWithAutoscalerFile("{from: x.yaml}", []byte(prometheus(`sum(kafka_consumergroup_lag) / 2`))); len(problems) != 1 || !strings.Contains(problems[0].Message, "say what it measures in the scenario, beside from, as in metric: total_lag") {
 		t.Errorf("%v", problems)
 	}
 }

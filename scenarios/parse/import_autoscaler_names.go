@@ -9,65 +9,69 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// KEDA and Kubernetes write their keys in camelCase, words in CamelCase, and times as a number
-// of seconds. An autoscaler takes them beside its own, so that they can be pasted.
+// KEDA and Kubernetes write keys in camelCase, enum values in CamelCase, and durations as a number
+// of seconds. An autoscaler also accepts these spellings, so that they can be pasted into a
+// scenario.
 
-// ownNames is the node of an autoscaler with its own names for what Kubernetes calls otherwise.
-func (r *reader) ownNames(n *node, parameters []autoscale.Key) *node {
-	own := *n
-	own.entries = nil
+// canonicalizeAutoscalerKeys returns a copy of an autoscaler node in which Kubernetes spellings are
+// replaced by scenario spellings.
+func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Key) *node {
+	canonical := *n
+	canonical.entries = nil
 	for _, e := range n.entries {
 		if isOverridden(e, n, parameters) {
 			continue
 		}
-		if name, unit := nameOf(e.key, parameters); name != e.key && e.value.kind == scalarNode {
-			if slices.ContainsFunc(n.entries, func(o entry) bool { return o.key == name && !isOverridden(o, n, parameters) }) {
-				r.problem(e.at, "%s is what %s is, which is there too; keep one", e.key, name)
+		if name, unit := canonicalAutoscalerKey(e.key, parameters); name != e.key && e.value.kind == scalarNode {
+			if slices.ContainsFunc(n.entries, func(o mapEntry) bool { return o.key == name && !isOverridden(o, n, parameters) }) {
+				r.errorf(e.pos, "%s is what %s is, which is there too; keep one", e.key, name)
 				continue
 			}
 			value := *e.value
 			switch unit { //nolint:exhaustive // the others are written alike
-			case autoscale.Time, autoscale.Span:
+			case autoscale.DurationValue, autoscale.IntervalValue:
 				if quantity.IsNumber(value.text) {
 					value.text += " s"
 				}
-			case autoscale.Word:
-				value.text = snake(value.text)
+			case autoscale.EnumValue:
+				value.text = toSnakeCase(value.text)
 			}
-			e = entry{name, e.at, &value}
+			e = mapEntry{name, e.pos, &value}
 		}
-		own.entries = append(own.entries, e)
+		canonical.entries = append(canonical.entries, e)
 	}
-	return &own
+	return &canonical
 }
 
-// isOverridden reports whether a later --set gives an autoscaler's entry a value under another of its names.
-func isOverridden(e entry, n *node, parameters []autoscale.Key) bool {
-	name, _ := nameOf(e.key, parameters)
-	return slices.ContainsFunc(n.entries, func(other entry) bool {
-		otherName, _ := nameOf(other.key, parameters)
-		return otherName == name && other.at.line < min(0, e.at.line)
+// isOverridden reports whether a later --set assigns the same autoscaler key as e, possibly under
+// an alias.
+func isOverridden(e mapEntry, n *node, parameters []autoscale.Key) bool {
+	name, _ := canonicalAutoscalerKey(e.key, parameters)
+	return slices.ContainsFunc(n.entries, func(other mapEntry) bool {
+		otherName, _ := canonicalAutoscalerKey(other.key, parameters)
+		return otherName == name && other.pos.line < min(0, e.pos.line)
 	})
 }
 
-// nameOf is the language's own name for a key of Kubernetes, or the key itself.
-func nameOf(key string, parameters []autoscale.Key) (string, autoscale.Unit) {
+// canonicalAutoscalerKey returns the scenario name and unit of a Kubernetes key. An unknown key is
+// returned unchanged.
+func canonicalAutoscalerKey(key string, parameters []autoscale.Key) (string, autoscale.ValueType) {
 	switch key {
 	case "minReplicaCount", "minReplicas":
-		return "min", autoscale.Whole
+		return "min", autoscale.IntValue
 	case "maxReplicaCount", "maxReplicas":
-		return "max", autoscale.Whole
+		return "max", autoscale.IntValue
 	}
 	for _, p := range parameters {
-		if p.Name == snake(key) {
-			return p.Name, p.Unit
+		if p.Name == toSnakeCase(key) {
+			return p.Name, p.Type
 		}
 	}
 	return key, 0
 }
 
-// snake writes lagThreshold as lag_threshold.
-func snake(camel string) string {
+// toSnakeCase converts lagThreshold to lag_threshold.
+func toSnakeCase(camel string) string {
 	var out strings.Builder
 	for i, c := range camel {
 		if unicode.IsUpper(c) && i > 0 {
@@ -78,8 +82,8 @@ func snake(camel string) string {
 	return out.String()
 }
 
-// camel writes lag_threshold as lagThreshold.
-func camel(snake string) string {
+// toCamelCase converts lag_threshold to lagThreshold.
+func toCamelCase(snake string) string {
 	head, rest, _ := strings.Cut(snake, "_")
 	for part := range strings.SplitSeq(rest, "_") {
 		if part != "" {

@@ -10,18 +10,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// fromFile parses the small scenario with an autoscaler that names a file.
-func fromFile(autoscaler string, source []byte) (*scenario.Spec, []scenario.Problem) {
+// parseWithAutoscalerFile parses smallScenario with an autoscaler that is imported from source.
+func parseWithAutoscalerFile(autoscaler string, source []byte) (*scenario.Spec, []scenario.Problem) {
 	read := func(string) ([]byte, error) { return source, nil }
-	return Scenario("test.yaml", []byte(small), Options{Overrides: []scenario.Override{{Path: "consumers.readers.autoscaler", Value: autoscaler}}, ReadFile: read})
+	return Scenario("test.yaml", []byte(smallScenario), Options{Overrides: []scenario.Override{{Path: "consumers.readers.autoscaler", Value: autoscaler}}, ReadFile: read})
 }
 
-// What somebody runs already means what the language says in its own keys.
-func TestManifestsAsPeopleHaveThem(t *testing.T) {
+// An imported manifest gives the same autoscaler as the equivalent scenario keys.
+func TestImportsRealisticAutoscalerManifests(t *testing.T) {
 	t.Parallel()
 	for file, c := range map[string]struct {
-		beside, own string
-		warnings    []string
+		extraKeys, equivalent string
+		warnings              []string
 	}{
 		"scaledobject.yaml": {
 			"", "{kind: keda, min: 2, max: 4, lag_threshold: 5000, polling_interval: 10 s, cooldown_period: 2 min, " +
@@ -47,35 +47,35 @@ func TestManifestsAsPeopleHaveThem(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		spec, problems := fromFile("{from: "+file+c.beside+"}", source)
+		spec, problems := parseWithAutoscalerFile("{from: "+file+c.extraKeys+"}", source)
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", file, problems)
 			continue
 		}
-		if got, want := spec.Groups[0].Autoscaler, autoscaled(t, c.own); !reflect.DeepEqual(got, want) {
+		if got, want := spec.Groups[0].Autoscaler, mustParseAutoscaler(t, c.equivalent); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", file, got, want)
 		}
-		// What a result keeps of the file means the same.
-		if again, problems := fromFile("{from: "+file+c.beside+"}", []byte(spec.Files[0].Text)); len(problems) > 0 || again.SHA256 != spec.SHA256 {
+		// The stored copy of the file must give the same hash.
+		if reparsed, problems := parseWithAutoscalerFile("{from: "+file+c.extraKeys+"}", []byte(spec.Files[0].Text)); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 			t.Errorf("%s is not the same when it is read again: %v\n%s", file, problems, spec.Files[0].Text)
 		}
-		var said strings.Builder
+		var messages strings.Builder
 		for _, w := range spec.Warnings {
-			said.WriteString(w.Message + "\n")
+			messages.WriteString(w.Message + "\n")
 		}
 		for _, want := range c.warnings {
-			if !strings.Contains(said.String(), want) {
-				t.Errorf("%s: no warning %q in\n%s", file, want, said.String())
+			if !strings.Contains(messages.String(), want) {
+				t.Errorf("%s: no warning %q in\n%s", file, want, messages.String())
 			}
 		}
 		if len(spec.Warnings) != len(c.warnings) {
-			t.Errorf("%s: %d warnings, want %d:\n%s", file, len(spec.Warnings), len(c.warnings), said.String())
+			t.Errorf("%s: %d warnings, want %d:\n%s", file, len(spec.Warnings), len(c.warnings), messages.String())
 		}
 	}
 }
 
-// Everything that is wrong with a file is said at once, with its place in the file.
-func TestWrongManifests(t *testing.T) {
+// All errors in a manifest are reported together, each with its position in that file.
+func TestReportsErrorsInAutoscalerManifests(t *testing.T) {
 	t.Parallel()
 	const object = "kind: ScaledObject\nspec:\n  triggers:\n  - type: kafka\n    metadata: {lagThreshold: ten}\n  pollingInterval: soon\n  minReplicaCount: 5\n  maxReplicaCount: 3\n"
 	for source, want := range map[string][]string{
@@ -93,38 +93,39 @@ func TestWrongManifests(t *testing.T) {
 		"kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 4, metrics: [{type: PODS}]}\n": {"Kubernetes has no metrics of type"},
 		"kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 4, metrics: [{type: Pods}]}\n": {"the metric of type Pods has no target"},
 	} {
-		spec, problems := fromFile("{from: x.yaml}", []byte(source))
-		var said strings.Builder
+		spec, problems := parseWithAutoscalerFile("{from: x.yaml}", []byte(source))
+		var messages strings.Builder
 		for _, p := range problems {
-			said.WriteString(p.Error() + "\n")
+			messages.WriteString(p.Error() + "\n")
 		}
 		if spec != nil || len(problems) != len(want) {
-			t.Errorf("%q: %d problems, want %d:\n%s", source, len(problems), len(want), said.String())
+			t.Errorf("%q: %d problems, want %d:\n%s", source, len(problems), len(want), messages.String())
 		}
 		for _, w := range want {
-			if !strings.Contains(said.String(), w) {
-				t.Errorf("%q: no problem %q in\n%s", source, w, said.String())
+			if !strings.Contains(messages.String(), w) {
+				t.Errorf("%q: no problem %q in\n%s", source, w, messages.String())
 			}
 		}
 	}
 }
 
-// A scenario that is parsed without its files is whole, and says what it lacks.
-func TestAnAutoscalerWithoutItsFile(t *testing.T) {
+// A scenario that is parsed without access to its files is valid, but lists the import as
+// unsupported.
+func TestAutoscalerFileIsUnsupportedWithoutReadFile(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, small, "consumers.readers.autoscaler={from: x.yaml, lagThreshold: 5}")
+	s := mustParse(t, smallScenario, "consumers.readers.autoscaler={from: x.yaml, lagThreshold: 5}")
 	if len(s.Unsupported) == 0 || !strings.Contains(s.Unsupported[0].Message, "where files cannot be read") {
 		t.Errorf("%v", s.Unsupported)
 	}
-	accepts := shippedSchemaAccepts(t)
+	validate := newSchemaValidator(t)
 	for autoscaler, want := range map[string]bool{"{from: x.yaml}": true, "{kind: keda, lagThreshold: 5}": true, "{max: 5}": false} {
-		if err := accepts([]byte(strings.Replace(small, "members: 2,", "autoscaler: "+autoscaler+",", 1))); (err == nil) != want {
+		if err := validate([]byte(strings.Replace(smallScenario, "members: 2,", "autoscaler: "+autoscaler+",", 1))); (err == nil) != want {
 			t.Errorf("%s: the schema says %v", autoscaler, err)
 		}
 	}
 }
 
-func FuzzManifest(f *testing.F) {
+func FuzzAutoscalerManifest(f *testing.F) {
 	files, err := filepath.Glob("testdata/autoscalers/*")
 	if err != nil {
 		f.Fatal(err)
@@ -140,12 +141,12 @@ func FuzzManifest(f *testing.F) {
 	f.Add([]byte("kind: List\nitems: [{kind: ScaledObject, spec: {triggers: [{type: kafka}, {}]}}]"))
 	f.Add([]byte(`{"ScalingPolicies": [{"TargetTrackingConfiguration": {"TargetValue": "x", "CustomizedMetricSpecification": []}}]}`))
 	f.Fuzz(func(t *testing.T, source []byte) {
-		spec, problems := fromFile("{from: x, max: 4}", source)
+		spec, problems := parseWithAutoscalerFile("{from: x, max: 4}", source)
 		if (spec == nil) == (len(problems) == 0) {
 			t.Fatalf("spec %v with %d problems", spec != nil, len(problems))
 		}
 		if spec != nil {
-			checkSpec(t, spec)
+			checkSpecInvariants(t, spec)
 		}
 	})
 }

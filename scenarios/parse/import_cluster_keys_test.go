@@ -8,12 +8,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestClustersOfSettings: what the settings of a node say of its cluster means the same as the keys for it, and keys
-// come first.
-func TestClustersOfSettings(t *testing.T) {
+// A node's controller settings are equivalent to the corresponding cluster keys, and explicit keys
+// take precedence.
+func TestControllerSettingsBecomeClusterKeys(t *testing.T) {
 	t.Parallel()
 	const three = "1@a:9093,2@b:9093,3@c:9093"
-	for _, c := range []struct{ cluster, file, same string }{
+	for _, c := range []struct{ cluster, file, equivalent string }{
 		{"brokers: 4, config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 0"},
 		{"brokers: 4, config: {file: x}", "KAFKA_PROCESS_ROLES=controller, broker", "brokers: 4, controllers: 0"},
 		{"brokers: 4, config: {process.roles: 'broker,controller'}", "", "brokers: 4, controllers: 0"},
@@ -26,15 +26,16 @@ func TestClustersOfSettings(t *testing.T) {
 		{"brokers: 4, controllers: 3, config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 3"},
 		{"brokers: 4, controllers: [{}, {}], config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 2"},
 	} {
-		s, problems := withFiles(inCluster("{"+c.cluster+"}"), map[string]string{"x": c.file})
-		if want := mustParse(t, inCluster("{"+c.same+"}")); len(problems) > 0 || len(s.Warnings) > 0 || s.SHA256 != want.SHA256 {
-			t.Errorf("%s with %q is not %s: %v %+v", c.cluster, c.file, c.same, problems, s)
+		s, problems := parseWithFiles(scenarioWithCluster("{"+c.cluster+"}"), map[string]string{"x": c.file})
+		if want := mustParse(t, scenarioWithCluster("{"+c.equivalent+"}")); len(problems) > 0 || len(s.Warnings) > 0 || s.SHA256 != want.SHA256 {
+			t.Errorf("%s with %q is not %s: %v %+v", c.cluster, c.file, c.equivalent, problems, s)
 		}
 	}
 }
 
-// TestFeatureLevels: a cluster has eligible leader replicas as its features say, in Kafka's words too.
-func TestFeatureLevels(t *testing.T) {
+// The features key, which also accepts Kafka's feature names, determines whether eligible leader
+// replicas are enabled.
+func TestFeatureFlagsDetermineELR(t *testing.T) {
 	t.Parallel()
 	for features, want := range map[string]bool{
 		"{}":                                true,
@@ -47,17 +48,17 @@ func TestFeatureLevels(t *testing.T) {
 		"{eligible.leader.replicas.version: 0, metadata.version: 4.1-IV1}": false,
 		"{eligible.leader.replicas.version: 1, metadata.version: 4.0-IV3}": true,
 	} {
-		if c := mustParse(t, inCluster("{brokers: 3, features: "+features+"}")).Clusters[0]; c.ELR != want {
+		if c := mustParse(t, scenarioWithCluster("{brokers: 3, features: "+features+"}")).Clusters[0]; c.ELR != want {
 			t.Errorf("%s: %t", features, c.ELR)
 		}
 	}
-	if c := mustParse(t, inCluster("{brokers: 3}"), "cluster.features.metadata.version=4.0-IV3").Clusters[0]; c.ELR {
+	if c := mustParse(t, scenarioWithCluster("{brokers: 3}"), "cluster.features.metadata.version=4.0-IV3").Clusters[0]; c.ELR {
 		t.Error("an override of the metadata.version is not heard")
 	}
 }
 
-// TestWhatSettingsLeaveOpen about a cluster is said before the result.
-func TestWhatSettingsLeaveOpen(t *testing.T) {
+// A cluster whose settings are ambiguous or only approximated gets a caveat.
+func TestWarnsAboutApproximatedClusters(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		cluster, file, want string
@@ -72,7 +73,7 @@ func TestWhatSettingsLeaveOpen(t *testing.T) {
 		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000", "broker.session.timeout.ms (6000 ms)", 1, 6 * time.Second},
 		{"{brokers: 3, kafka: 3.7}", "", "Kafka 3.7 is simulated by the rules of 4.0", 1, 9 * time.Second},
 	} {
-		s, problems := withFiles(inCluster(c.cluster), map[string]string{"x": c.file})
+		s, problems := parseWithFiles(scenarioWithCluster(c.cluster), map[string]string{"x": c.file})
 		if len(problems) > 0 || len(s.Warnings) != 1 || !s.Warnings[0].Doubt || !strings.Contains(s.Warnings[0].Message, c.want) {
 			t.Errorf("%q: %v, %+v, want %q", c.file, problems, s, c.want)
 			continue
@@ -83,7 +84,7 @@ func TestWhatSettingsLeaveOpen(t *testing.T) {
 	}
 }
 
-func TestVersions(t *testing.T) {
+func TestParseVersion(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]scenario.Version{"3.3": scenario.V40, "3.9.1": scenario.V40, "4.0": scenario.V40, "4.1.2": scenario.V41, "4.2-IV0": scenario.V42, "4.1.x.kraft": scenario.V41, " 4.3 ": scenario.V43} {
 		if got, err := parseVersion(text); got != want || err != nil {
@@ -100,35 +101,35 @@ func TestVersions(t *testing.T) {
 	}
 }
 
-// TestKeysBesideAManifest come first, whatever follows from it.
-func TestKeysBesideAManifest(t *testing.T) {
+func TestScenarioKeysOverrideClusterManifest(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{"x": "kind: KafkaNodePool\nspec: {replicas: 5, roles: [broker, controller]}\n"}
-	for beside, same := range map[string]string{
+	for extraKeys, equivalent := range map[string]string{
 		"controllers: 3":            "brokers: 5, controllers: 3",
 		"brokers: 3":                "brokers: 3, controllers: 0",
 		"voters: 1, controllers: 0": "brokers: 5, controllers: 0, voters: 1",
 	} {
-		s, problems := withFiles(inCluster("{from: x, "+beside+"}"), files)
-		if want := mustParse(t, inCluster("{"+same+"}")); len(problems) > 0 || s.SHA256 != want.SHA256 {
-			t.Errorf("%s is not %s: %v", beside, same, problems)
+		s, problems := parseWithFiles(scenarioWithCluster("{from: x, "+extraKeys+"}"), files)
+		if want := mustParse(t, scenarioWithCluster("{"+equivalent+"}")); len(problems) > 0 || s.SHA256 != want.SHA256 {
+			t.Errorf("%s is not %s: %v", extraKeys, equivalent, problems)
 		}
 	}
 }
 
-func TestWrongVoters(t *testing.T) {
+func TestRejectsInvalidVoters(t *testing.T) {
 	t.Parallel()
 	for cluster, want := range map[string]string{
 		"{brokers: 3, voters: 3}":                 "voters is how many brokers are controllers too; write controllers: 0 beside it",
 		"{brokers: 3, controllers: 0, voters: 5}": "voters: 5 are more than the 3 brokers",
 	} {
-		_, problems := Scenario("test.yaml", []byte(inCluster(cluster)), Options{})
-		only(t, problems, want)
+		_, problems := Scenario("test.yaml", []byte(scenarioWithCluster(cluster)), Options{})
+		checkSingleProblem(t, problems, want)
 	}
 }
 
-// only checks that there is one problem and that it reads like this.
-func only(t *testing.T, problems []scenario.Problem, want string) {
+// checkSingleProblem checks that there is exactly one problem, with the message want. If want is
+// "", there must be none.
+func checkSingleProblem(t *testing.T, problems []scenario.Problem, want string) {
 	t.Helper()
 	switch {
 	case want == "" && len(problems) > 0:

@@ -12,33 +12,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// failures reads those of a trace.
-func (s *resolver) failures(f *fileFault, rule scenario.FaultRule, cluster int) []scenario.Failure {
-	if !f.file.known || f.process.is != scenario.TracedFaults || len(rule.RandomUnits) == 0 {
+// importFailureTrace reads the failures of a fault with process: trace from its file.
+func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultRule, cluster int) []scenario.TracedFailure {
+	if !f.file.valid || f.process.val != scenario.TracedFaults || len(rule.RandomUnits) == 0 {
 		return nil
 	}
-	if s.read == nil {
-		s.unsupported(f.file.node, "failures from a file where files cannot be read; give each a time with at")
+	if s.readFile == nil {
+		s.markUnsupported(f.file.node, "failures from a file where files cannot be read; give each a time with at")
 		return nil
 	}
-	source, err := s.read(f.file.is)
+	source, err := s.readFile(f.file.val)
 	if err != nil {
-		s.problem(f.file.node.at, "file: %v", err)
+		s.errorf(f.file.node.pos, "file: %v", err)
 		return nil
 	}
-	failures, begins, err := s.parseFailures(source, f.kind.is, rule, cluster)
+	failures, assumedStart, err := s.parseFailures(source, f.kind.val, rule, cluster)
 	if err != nil {
-		s.problem(f.file.node.at, "file: %s, %v", f.file.is, err)
+		s.errorf(f.file.node.pos, "file: %s, %v", f.file.val, err)
 	}
-	if begins != "" {
-		s.doubt(f.file.node.at, "%s: its times are of a clock, and the run is taken to begin at %s; write what has passed since its start, as in 3 h, for another", f.file.is, begins)
+	if assumedStart != "" {
+		s.warnCaveat(f.file.node.pos, "%s: its times are of a clock, and the run is taken to begin at %s; write what has passed since its start, as in 3 h, for another", f.file.val, assumedStart)
 	}
 	return failures
 }
 
-// parseFailures reads a time and a target a line, in any order. Where the times are of a clock
-// and no trace says when the run begins, it begins at the midnight before the first of them.
-func (s *resolver) parseFailures(source []byte, kind scenario.FaultKind, rule scenario.FaultRule, cluster int) (failures []scenario.Failure, begins string, err error) {
+// parseFailures parses lines with a time and a target, in any order. If the times are wall-clock
+// times and no rate trace defines the start of the run, the run starts at midnight before the first
+// failure.
+func (s *resolver) parseFailures(source []byte, kind scenario.FaultKind, rule scenario.FaultRule, cluster int) (failures []scenario.TracedFailure, assumedStart string, err error) {
 	events, err := timeseries.ReadEvents(source)
 	if err != nil {
 		return nil, "", err
@@ -49,12 +50,12 @@ func (s *resolver) parseFailures(source []byte, kind scenario.FaultKind, rule sc
 	if len(events) == 0 {
 		return nil, "", errors.New("no failure in it; write a time and a target a line, as in 3 h, broker 2")
 	}
-	start, begins := s.startOf(events)
+	start, assumedStart := s.traceStartTime(events)
 	for i := range events {
 		e := &events[i]
 		at := e.At
-		if e.Shows != nil {
-			at = since(start, *e.Shows)
+		if e.WallClock != nil {
+			at = elapsedBetween(start, *e.WallClock)
 		}
 		if at < 0 {
 			return nil, "", fmt.Errorf("line %d: the time %s is before the start; write the time since then, as in 3 h", e.Line, quantity.Quote(e.Time))
@@ -63,61 +64,62 @@ func (s *resolver) parseFailures(source []byte, kind scenario.FaultKind, rule sc
 		if err != nil {
 			return nil, "", fmt.Errorf("line %d: %w", e.Line, err)
 		}
-		failures = append(failures, scenario.Failure{At: at, Target: target})
+		failures = append(failures, scenario.TracedFailure{At: at, Target: target})
 	}
-	slices.SortStableFunc(failures, func(a, b scenario.Failure) int { return int(a.At - b.At) })
-	return failures, begins, nil
+	slices.SortStableFunc(failures, func(a, b scenario.TracedFailure) int { return int(a.At - b.At) })
+	return failures, assumedStart, nil
 }
 
-// startOf is what the clock shows when the run begins. begins says it in words where that is
-// taken from the failures alone.
-func (s *resolver) startOf(events []timeseries.Event) (start timeseries.Moment, begins string) {
-	if events[0].Shows == nil {
+// traceStartTime returns the wall-clock time at which the run starts. If the time had to be derived
+// from the failures alone, assumedStart holds it as text for a warning.
+func (s *resolver) traceStartTime(events []timeseries.Event) (start timeseries.ClockTime, assumedStart string) {
+	if events[0].WallClock == nil {
 		return start, ""
 	}
-	if known, err := timeseries.ParseMoment(s.spec.Begins()); err == nil && (known.Date != 0 || events[0].Shows.Date == 0) {
+	if known, err := timeseries.ParseClockTime(s.spec.StartClockTime()); err == nil && (known.Date != 0 || events[0].WallClock.Date == 0) {
 		return known, ""
 	}
-	start = *events[0].Shows
+	start = *events[0].WallClock
 	for _, e := range events {
-		if e.Shows.Date < start.Date {
-			start = *e.Shows
+		if e.WallClock.Date < start.Date {
+			start = *e.WallClock
 		}
 	}
-	start.OfDay = 0
+	start.TimeOfDay = 0
 	return start, strings.TrimSuffix(start.String(), ":00")
 }
 
-// since is how long after another moment one is, on the same clock or, where both zones are
-// known, by the sun.
-func since(start, m timeseries.Moment) time.Duration {
-	passed := m.Date + m.OfDay - start.Date - start.OfDay
+// elapsedBetween returns the time from start to m. It corrects for time zones if both moments have
+// one.
+func elapsedBetween(start, m timeseries.ClockTime) time.Duration {
+	elapsed := m.Date + m.TimeOfDay - start.Date - start.TimeOfDay
 	if m.Date == 0 {
-		passed = m.OfDay - start.OfDay
+		elapsed = m.TimeOfDay - start.TimeOfDay
 	}
-	if start.Zoned && m.Zoned {
-		passed -= m.Ahead - start.Ahead
+	if start.HasZone && m.HasZone {
+		elapsed -= m.UTCOffset - start.UTCOffset
 	}
-	return passed
+	return elapsed
 }
 
-// failureTarget finds the target among the cells beside a time, which may also have a reason.
+// failureTarget returns the first valid target among the cells of a row. Other cells, such as a
+// reason, are ignored.
 func (s *resolver) failureTarget(cells []string, kind scenario.FaultKind, rule scenario.FaultRule, cluster int) (scenario.Target, error) {
-	var first error
+	var firstErr error
 	for _, cell := range cells {
-		target, err := s.target(cell, cluster)
+		target, err := s.resolveTarget(cell, cluster)
 		if err == nil && !slices.Contains(rule.Targets, target.Kind) {
-			err = fmt.Errorf("cannot be hit by %s; it hits one of %s", faultKindWithArticle(kind), listKinds(rule.Targets))
+			err = fmt.Errorf("cannot be hit by %s; it hits one of %s", faultKindWithArticle(kind), formatTargetKinds(rule.Targets))
 		}
 		if err == nil {
 			return target, nil
 		}
-		if first == nil {
-			first = fmt.Errorf("the target %s %w", quantity.Quote(cell), err)
+		if firstErr == nil {
+			firstErr = fmt.Errorf("the target %s %w", quantity.Quote(cell), err)
 		}
 	}
-	if first == nil {
-		first = errors.New("there is no target beside the time; write both, as in 3 h, broker 2")
+	if firstErr == nil {
+		firstErr = errors.New("there is no target beside the time; write both, as in 3 h, broker 2")
 	}
-	return scenario.Target{}, first
+	return scenario.Target{}, firstErr
 }

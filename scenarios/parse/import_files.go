@@ -15,20 +15,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// ReadFiles reads the files that a Spec kept.
+// ReadFiles returns a ReadFile that serves the files stored in a Spec.
 func ReadFiles(files []scenario.File) ReadFile {
 	return func(name string) ([]byte, error) {
 		i := slices.IndexFunc(files, func(f scenario.File) bool { return f.Name == name })
 		if i < 0 {
 			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
 		}
-		return []byte(asItWas(files[i].Text)), nil
+		return []byte(upgradeStoredSpringFile(files[i].Text)), nil
 	}
 }
 
-// asItWas gives what was kept of Spring's settings, before these were kept in Kafka's words, what the
-// scenario meant then: listeners that commit by time.
-func asItWas(text string) string {
+// upgradeStoredSpringFile preserves the meaning of Spring settings that an older release stored
+// under Spring's names. That release simulated listeners with periodic auto-commit, so the function
+// adds enable-auto-commit=true.
+func upgradeStoredSpringFile(text string) string {
 	const commits = "spring.kafka.consumer.enable-auto-commit"
 	if !regexp.MustCompile(`(?m)^spring\.kafka\.`).MatchString(text) || strings.Contains(text, commits) {
 		return text
@@ -36,122 +37,125 @@ func asItWas(text string) string {
 	return text + commits + "=true\n"
 }
 
-// A readFile is a file that a scenario names, and what was found in it.
-type readFile struct {
-	name, text string
-	properties []property // of a file of settings: all
-	sorted     map[kafkaconfig.Scope]*sortedFile
-	settings   map[string]string // and those with a bearing, as they stand there
-	owned      map[string]string // the same in Kafka's words, behind the name of whose they are
-	framed     bool              // these are kept, as the file has other words than Kafka's
-	documents  map[int][]*node   // of manifests: by number in the file, as often as each was read
+// An importedFile is a file that a scenario refers to, together with the parts of it that were
+// used.
+type importedFile struct {
+	name, text           string
+	properties           []property // all entries of a settings file
+	classifiedByScope    map[kafkaconfig.Scope]*classifiedProperties
+	usedSettings         map[string]string // settings that affect the results, by their name in the file
+	usedSettingsByClient map[string]string // the used settings by "client/Kafka name"
+	hasFrameworkNames    bool              // the file does not use Kafka's names, so usedSettingsByClient is stored
+	documents            map[int][]*node   // manifests by index in the file, one tree for each time the document was parsed
 }
 
-// keepSetting remembers a setting that is used.
-func (f *readFile) keepSetting(of string, h hit) {
-	f.settings[h.name] = h.value
-	f.owned[of+"/"+h.kafka] = h.value
+// recordUsedSetting records that a client uses a setting of the file.
+func (f *importedFile) recordUsedSetting(clientKey string, h settingMatch) {
+	f.usedSettings[h.name] = h.value
+	f.usedSettingsByClient[clientKey+"/"+h.kafkaName] = h.value
 }
 
-// keep remembers a document of a manifest, of which what is used will be written.
-func (f *readFile) keep(number int, document *node) {
+// recordDocument records a parsed manifest, so that its used parts can be stored with the Spec.
+func (f *importedFile) recordDocument(number int, document *node) {
 	if f.documents == nil {
 		f.documents = make(map[int][]*node)
 	}
 	f.documents[number] = append(f.documents[number], document)
 }
 
-// manifest is what was used of the documents, as YAML.
-func (f *readFile) manifest() string {
+// usedManifestYAML returns the used parts of the file's manifests as YAML.
+func (f *importedFile) usedManifestYAML() string {
 	var out []string
 	for _, number := range slices.Sorted(maps.Keys(f.documents)) {
-		again := f.documents[number]
-		for _, other := range again[1:] {
-			again[0].useAs(other)
+		parses := f.documents[number]
+		for _, other := range parses[1:] {
+			parses[0].mergeUsedMarks(other)
 		}
-		out = append(out, again[0].written(""))
+		out = append(out, parses[0].usedYAML(""))
 	}
 	return strings.Join(out, "---\n")
 }
 
-// useAll marks a value as used, with all that is in it.
-func (n *node) useAll() {
+// markAllUsed marks n and all its descendants as used.
+func (n *node) markAllUsed() {
 	n.used = true
 	for _, e := range n.entries {
-		e.value.useAll()
+		e.value.markAllUsed()
 	}
 	for _, item := range n.items {
-		item.useAll()
+		item.markAllUsed()
 	}
 }
 
-// useAs marks what is used of the same text read another time.
-func (n *node) useAs(other *node) {
+// mergeUsedMarks copies the used marks from other, which is another parse of the same text.
+func (n *node) mergeUsedMarks(other *node) {
 	n.used = n.used || other.used
 	for i := range n.entries {
-		n.entries[i].value.useAs(other.entries[i].value)
+		n.entries[i].value.mergeUsedMarks(other.entries[i].value)
 	}
 	for i := range n.items {
-		n.items[i].useAs(other.items[i])
+		n.items[i].mergeUsedMarks(other.items[i])
 	}
 }
 
-// written is what is used of a value as YAML, in lines that begin with indent; "" if nothing is.
-func (n *node) written(indent string) string {
+// usedYAML returns the used parts of n as YAML lines that start with indent, or "" if no part is
+// used.
+func (n *node) usedYAML(indent string) string {
 	var out strings.Builder
 	for _, e := range n.entries {
-		out.WriteString(e.value.writtenAfter(indent+plain(e.key, false)+":", indent+"  "))
+		out.WriteString(e.value.usedYAMLWithKey(indent+formatYAMLScalar(e.key, false)+":", indent+"  "))
 	}
 	for _, item := range n.items {
 		if item.kind == scalarNode {
-			out.WriteString(item.writtenAfter(indent+"-", ""))
-		} else if text := item.written(indent + "  "); text != "" {
+			out.WriteString(item.usedYAMLWithKey(indent+"-", ""))
+		} else if text := item.usedYAML(indent + "  "); text != "" {
 			out.WriteString(indent + "- " + text[len(indent)+2:])
 		}
 	}
 	return out.String()
 }
 
-// writtenAfter is a value behind its key, or below it.
-func (n *node) writtenAfter(key, indent string) string {
+// usedYAMLWithKey returns key followed by the used parts of n, or "" if no part is used.
+func (n *node) usedYAMLWithKey(key, indent string) string {
 	if n.kind == scalarNode && n.used {
-		return key + " " + plain(n.text, n.quoted) + "\n"
+		return key + " " + formatYAMLScalar(n.text, n.quoted) + "\n"
 	}
-	if text := n.written(indent); text != "" {
+	if text := n.usedYAML(indent); text != "" {
 		return key + "\n" + text
 	}
 	return ""
 }
 
-// plain is a text as YAML takes it: as it is where it stood without quotes and still can.
-func plain(text string, quoted bool) string {
-	odd := func(c rune) bool { return !quantity.IsNameRune(c) && !strings.ContainsRune("/+ ", c) }
-	if quoted || text != strings.TrimSpace(text) || text == "" || strings.ContainsFunc(text, odd) {
+// formatYAMLScalar returns text as a YAML scalar. It adds quotes if the original had them or the
+// text needs them.
+func formatYAMLScalar(text string, quoted bool) string {
+	needsQuotes := func(c rune) bool { return !quantity.IsNameRune(c) && !strings.ContainsRune("/+ ", c) }
+	if quoted || text != strings.TrimSpace(text) || text == "" || strings.ContainsFunc(text, needsQuotes) {
 		return strconv.Quote(text)
 	}
 	return text
 }
 
-// keeping reads files by read and remembers what was in them.
-func (r *reader) keeping(read ReadFile) ReadFile {
+// recordingReader wraps read so that the name and contents of each file are recorded.
+func (r *parser) recordingReader(read ReadFile) ReadFile {
 	if read == nil {
 		return nil
 	}
 	return func(name string) ([]byte, error) {
-		if base := path.Base(name); !slices.Contains(r.named, base) {
-			r.named = append(r.named, base)
+		if base := path.Base(name); !slices.Contains(r.importedFileNames, base) {
+			r.importedFileNames = append(r.importedFileNames, base)
 		}
 		source, err := read(name)
-		if err == nil && r.kept(name) == nil {
-			r.files = append(r.files, &readFile{name: name, text: timeseries.Decode(source)})
+		if err == nil && r.importedFileByName(name) == nil {
+			r.importedFiles = append(r.importedFiles, &importedFile{name: name, text: timeseries.Decode(source)})
 		}
 		return source, err
 	}
 }
 
-// kept is a file that was read; nil if it was not.
-func (r *reader) kept(name string) *readFile {
-	for _, f := range r.files {
+// importedFileByName returns the file with the given name, or nil if it has not been read.
+func (r *parser) importedFileByName(name string) *importedFile {
+	for _, f := range r.importedFiles {
 		if f.name == name {
 			return f
 		}
@@ -159,23 +163,24 @@ func (r *reader) kept(name string) *readFile {
 	return nil
 }
 
-// keptFiles are all files that were read, in the order in which the scenario names them.
-func (r *reader) keptFiles() []scenario.File {
+// filesToStore returns the used contents of all imported files, in the order in which the scenario
+// refers to them.
+func (r *parser) filesToStore() []scenario.File {
 	var all []scenario.File
-	for _, f := range r.files {
+	for _, f := range r.importedFiles {
 		switch {
-		case f.framed:
-			f.text = writeProperties(f.owned)
-		case f.settings != nil:
-			f.text = writeProperties(f.settings)
+		case f.hasFrameworkNames:
+			f.text = formatProperties(f.usedSettingsByClient)
+		case f.usedSettings != nil:
+			f.text = formatProperties(f.usedSettings)
 		case f.documents != nil:
-			f.text = f.manifest()
+			f.text = f.usedManifestYAML()
 		}
 		all = append(all, scenario.File{Name: f.name, Text: f.text})
 	}
 	return all
 }
 
-// A ReadFile reads a file that a scenario names, relative to the scenario's own
-// place.
+// A ReadFile reads a file that a scenario refers to. The name is relative to the scenario's
+// directory.
 type ReadFile func(name string) ([]byte, error)

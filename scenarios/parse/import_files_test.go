@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Spec can be read again when the files that it was read from are gone.
-func TestAScenarioKeepsWhatItRead(t *testing.T) {
+// A Spec can be parsed again without the original files.
+func TestSpecStoresImportedFiles(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: files
 duration: 1 min
@@ -36,15 +36,15 @@ consumers:
 		return os.ReadFile(filepath.Join("testdata", name))
 	}
 	spec := mustParseFiles(t, source, read, "topics.orders.config.min.insync.replicas=1")
-	again, problems := Scenario("again.yaml", []byte(spec.Text), Options{Overrides: spec.Overrides, ReadFile: ReadFiles(spec.Files)})
-	if len(problems) > 0 || again.SHA256 != spec.SHA256 {
+	reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{Overrides: spec.Overrides, ReadFile: ReadFiles(spec.Files)})
+	if len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 		t.Fatalf("it means something else: %v", problems)
 	}
 	texts := make(map[string]string)
 	for i, f := range spec.Files {
 		texts[f.Name] = f.Text
-		if f != again.Files[i] {
-			t.Errorf("%s is kept as\n%s\nand then as\n%s", f.Name, f.Text, again.Files[i].Text)
+		if f != reparsed.Files[i] {
+			t.Errorf("%s is kept as\n%s\nand then as\n%s", f.Name, f.Text, reparsed.Files[i].Text)
 		}
 		if strings.Contains(f.Text, "swordfish") {
 			t.Errorf("%s has a password:\n%s", f.Name, f.Text)
@@ -112,27 +112,27 @@ spec:
 	}
 }
 
-// Earlier releases kept Spring's settings in Spring's words, and took its listeners for Kafka's
-// consumers.
-func TestKeptSettingsOfSpringMeanWhatTheyMeant(t *testing.T) {
+// Earlier releases stored Spring's settings under Spring's names, and simulated its listeners as
+// plain consumers with auto-commit.
+func TestOldStoredSpringFilesKeepAutoCommit(t *testing.T) {
 	t.Parallel()
-	source := strings.Replace(small, "members: 2,", "members: 2, config: {file: app.properties},", 1)
-	kept := []scenario.File{{Name: "app.properties", Text: "spring.kafka.consumer.max-poll-records=50\n"}}
-	s := mustParseFiles(t, source, ReadFiles(kept))
+	source := strings.Replace(smallScenario, "members: 2,", "members: 2, config: {file: app.properties},", 1)
+	stored := []scenario.File{{Name: "app.properties", Text: "spring.kafka.consumer.max-poll-records=50\n"}}
+	s := mustParseFiles(t, source, ReadFiles(stored))
 	if g := &s.Groups[0]; g.Config.MaxPollRecords != 50 || g.Commit != scenario.CommitAfterProcessing {
 		t.Errorf("the group is %+v", g)
 	}
 }
 
-// What a cluster runs under Strimzi is read with its topics, and keys beside from come first.
-func TestStrimzi(t *testing.T) {
+// A Strimzi cluster is imported with its topics, and keys next to from: take precedence.
+func TestImportsStrimziClusterAndTopics(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: strimzi
 duration: 1 min
 cluster: {from: kafka.yaml}
 topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 `
-	s := mustParseFiles(t, source, settingsFiles, "topics.orders.partitions=24", "cluster.config.min.insync.replicas=1")
+	s := mustParseFiles(t, source, readSettingsTestdata, "topics.orders.partitions=24", "cluster.config.min.insync.replicas=1")
 	c := &s.Clusters[0]
 	if c.Version != scenario.V41 || len(c.Brokers) != 4 || c.Controllers != 3 || c.Brokers[1].Rack != "eu-1a" || c.Brokers[2].Rack != "eu-1b" {
 		t.Errorf("cluster %+v", c)
@@ -147,9 +147,9 @@ topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 	if customers.Name != "customers_by_id" || customers.Partitions != 1 || customers.ReplicationFactor != 3 || customers.Config.RetentionTime != scenario.Forever {
 		t.Errorf("topic %+v", customers)
 	}
-	var said []string
+	var messages []string
 	for _, w := range s.Warnings {
-		said = append(said, w.Error())
+		messages = append(messages, w.Error())
 	}
 	want := []string{
 		"test.yaml: 1 setting does not affect the results: ssl.cipher.suites",
@@ -161,17 +161,17 @@ topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 		"test.yaml:4:17: topics.yaml:18:72: min.cleanable.dirty.ratio=0.1 is not modelled. Compacted topics keep every record in the simulation. " +
 			"In Kafka these settings determine how much of them stays on the disk",
 	}
-	if strings.Join(said, "\n") != strings.Join(want, "\n") {
-		t.Errorf("warnings:\n%s\nwant:\n%s", strings.Join(said, "\n"), strings.Join(want, "\n"))
+	if strings.Join(messages, "\n") != strings.Join(want, "\n") {
+		t.Errorf("warnings:\n%s\nwant:\n%s", strings.Join(messages, "\n"), strings.Join(want, "\n"))
 	}
 }
 
-func TestManifestsThatDoNotDo(t *testing.T) {
+func TestReportsErrorsInStrimziManifests(t *testing.T) {
 	t.Parallel()
 	const pool = "kind: KafkaNodePool\nspec: {replicas: 3, roles: [controller, broker]}\n"
 	const spread = "kind: Kafka\nspec: {kafka: {rack: {topologyKey: zone}}}\n---\nkind: KafkaNodePool\nspec: {replicas: 3, roles: [broker], " +
 		"template: {pod: {topologySpreadConstraints: [{topologyKey: zone, minDomains: 3}]}}}\n"
-	s, problems := withFiles(strings.Replace(small, "{brokers: 3, racks: [east, west, north]}", "{from: x.yaml}", 1), map[string]string{"x.yaml": spread})
+	s, problems := parseWithFiles(strings.Replace(smallScenario, "{brokers: 3, racks: [east, west, north]}", "{from: x.yaml}", 1), map[string]string{"x.yaml": spread})
 	if len(problems) > 0 || len(s.Clusters[0].Racks()) != 3 {
 		t.Errorf("brokers that are spread over three zones: %v", problems)
 	}
@@ -188,7 +188,7 @@ func TestManifestsThatDoNotDo(t *testing.T) {
 		{"{from: x.yaml, brokers: 5}", "kind: Kafka\nspec: {kafka: {version: 4.1.0}}\n", ""},
 		{"{from: y.yaml}", "", "from: there is no y.yaml"},
 	} {
-		_, problems := withFiles(strings.Replace(small, "{brokers: 3, racks: [east, west, north]}", c.cluster, 1), map[string]string{"x.yaml": c.file})
+		_, problems := parseWithFiles(strings.Replace(smallScenario, "{brokers: 3, racks: [east, west, north]}", c.cluster, 1), map[string]string{"x.yaml": c.file})
 		switch {
 		case c.want == "" && len(problems) > 0, c.want != "" && (len(problems) != 1 || !strings.Contains(problems[0].Message, c.want)):
 			t.Errorf("%s with %q: %v, want %q", c.cluster, c.file, problems, c.want)
@@ -196,11 +196,12 @@ func TestManifestsThatDoNotDo(t *testing.T) {
 	}
 }
 
-// Whatever is in a file, it is read or refused, and what is kept of it means the same.
-func FuzzFilesOfSettings(f *testing.F) {
-	effort.Slow(f)
+// Any file is either imported or rejected, and the stored copy of an imported file gives the same
+// hash.
+func FuzzImportedFiles(f *testing.F) {
+	effort.SkipIfShort(f)
 	for _, name := range []string{"server.properties", "producer.properties", "consumer.properties", "kafka.yaml", "topics.yaml"} {
-		source, err := settingsFiles(name)
+		source, err := readSettingsTestdata(name)
 		if err != nil {
 			f.Fatal(err)
 		}
@@ -219,11 +220,11 @@ func FuzzFilesOfSettings(f *testing.F) {
 	f.Add([]byte("a\\\n\\u00\nacks=\\\\all\n\\"))
 	f.Fuzz(func(t *testing.T, source []byte) {
 		for _, text := range []string{
-			clusterWith("file: x"),
-			strings.Replace(small, "rate: 10/s,", "rate: 10/s, config: {file: x},", 1),
-			strings.Replace(small, "members: 2,", "members: 2, config: {file: x},", 1),
-			strings.Replace(small, "{brokers: 3,", "{from: x,", 1),
-			strings.Replace(small, "topics:\n", "topics:\n  - {from: x}\n", 1),
+			scenarioWithClusterConfig("file: x"),
+			strings.Replace(smallScenario, "rate: 10/s,", "rate: 10/s, config: {file: x},", 1),
+			strings.Replace(smallScenario, "members: 2,", "members: 2, config: {file: x},", 1),
+			strings.Replace(smallScenario, "{brokers: 3,", "{from: x,", 1),
+			strings.Replace(smallScenario, "topics:\n", "topics:\n  - {from: x}\n", 1),
 		} {
 			spec, problems := Scenario("fuzz.yaml", []byte(text), Options{ReadFile: func(string) ([]byte, error) { return source, nil }})
 			if (spec == nil) == (len(problems) == 0) {
@@ -232,8 +233,8 @@ func FuzzFilesOfSettings(f *testing.F) {
 			if spec == nil {
 				continue
 			}
-			checkSpec(t, spec)
-			if again, problems := Scenario("again.yaml", []byte(text), Options{ReadFile: ReadFiles(spec.Files)}); len(problems) > 0 || again.SHA256 != spec.SHA256 {
+			checkSpecInvariants(t, spec)
+			if reparsed, problems := Scenario("again.yaml", []byte(text), Options{ReadFile: ReadFiles(spec.Files)}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 				t.Errorf("what is kept means something else: %v\n%s", problems, spec.Files[0].Text)
 			}
 		}

@@ -8,60 +8,64 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// A framework has names of its own for the settings of an application's clients, and gives these
-// some that Kafka would not. Its table (import_framework_tables.go) says what that is in Kafka.
+// A framework describes how an application framework, such as Spring Boot, names the settings of
+// Kafka clients and which defaults it changes. The tables are in import_framework_tables.go.
 type framework struct {
-	name     string
-	marks    []row  // names that only its files have, and whose clients they speak of
-	rows     []row  // of two that give one setting the later wins
-	defaults []row  // what it gives clients itself; names has what is to be said of that
-	own      string // names of its own below ** that change no answer, or what they begin with
+	name             string
+	markers          []settingMapping // names that identify this framework's files, with the client type that they imply
+	mappings         []settingMapping // if two mappings give the same setting, the later one wins
+	defaults         []settingMapping // the framework's client defaults; pattern holds an optional caveat
+	harmlessPrefixes string           // prefixes of the framework's own names under ** that do not affect the results
 }
 
-// A row says what names of a framework are in Kafka. {} stands for the name of a channel: of one
-// of several clients that have settings of their own. A name may end with ** for any name of
-// Kafka, with * for anything, or with = and the only value that is meant.
-type row struct {
-	names string
-	of    kafkaconfig.Scope // whose setting it is; 0: every client's
-	// kafka is Kafka's name, with = and a value where that is another one; "" is what ** stands
-	// for. Other words say what becomes of the setting.
-	kafka string
+// A settingMapping maps a framework's property names to a Kafka setting. In the pattern, {} matches
+// a channel name, which identifies one of several clients with separate settings. A pattern may end
+// with ** for any Kafka setting, with * for any text, or with =VALUE to match only that value.
+type settingMapping struct {
+	pattern string
+	scope   kafkaconfig.Scope // client type; 0 for all clients
+	// kafkaName is the name of the Kafka setting, followed by =VALUE if the value is fixed. It is
+	// "" to use the text that ** matched, or a special value such as harmlessSetting.
+	kafkaName string
 }
 
-// What a row may have in the place of a name of Kafka.
+// Special values of settingMapping.kafkaName.
 const (
-	idle        = "-"           // it changes no answer
-	members     = "members"     // how many members the group has
-	concurrency = "concurrency" // how many members each process has
-	topicOf     = "topic"       // of a channel
-	viaOf       = "via"         // of a channel: what carries its records, Kafka or something else
-	beyond      = "!"           // it is not modelled; what follows says what it does
-	// nameless: the framework has no such name, and an application goes on without it. What follows
-	// is the name that it has, or where it takes Kafka's own.
-	nameless = "?"
+	harmlessSetting   = "-"           // the property does not affect the results
+	membersKey        = "members"     // the property is the number of members in the group
+	concurrencyKey    = "concurrency" // the property is the number of members per process
+	channelTopic      = "topic"       // the property is the topic of a channel
+	channelTransport  = "via"         // the property selects a channel's transport, which may not be Kafka
+	notModelledPrefix = "!"           // the property is not modelled; a description of its effect follows
+	// unknownNamePrefix marks a name that the framework does not define and silently ignores. It is
+	// followed by the correct name, or by the prefix under which the framework accepts Kafka's
+	// names.
+	unknownNamePrefix = "?"
 )
 
-// A hit is what a row says of a property.
-type hit struct {
+// A settingMatch is a property together with the result of matching it against a settingMapping.
+type settingMatch struct {
 	property
-	row     int // its number: the later wins
-	of      kafkaconfig.Scope
-	channel string
-	kafka   string // as in a row; "" if Kafka has no such name
-	rest    string // what ** or * stands for
+	precedence   int // index of the mapping; the higher one wins
+	scope        kafkaconfig.Scope
+	channel      string
+	kafkaName    string // as in settingMapping; "" if Kafka has no such setting
+	wildcardText string // the text that ** or * matched
 }
 
-// find looks a property up. Where several rows fit the last counts; one that knows the name comes
-// before one that does not.
-func (f *framework) find(p property) (found hit, ok bool) {
-	for i := range slices.Backward(f.rows) {
-		for _, h := range f.rows[i].hits(p) {
-			h.row = i
-			if h.kafka == "" && slices.ContainsFunc(strings.Fields(f.own), func(own string) bool { _, is := cutName(h.rest, own, isVariable(p.name)); return is }) {
-				h.kafka = idle
+// matchProperty looks up a property in the framework's mappings. The last matching mapping wins,
+// except that one that recognizes the name is preferred to one that does not.
+func (f *framework) matchProperty(p property) (found settingMatch, ok bool) {
+	for i := range slices.Backward(f.mappings) {
+		for _, h := range f.mappings[i].matches(p) {
+			h.precedence = i
+			if h.kafkaName == "" && slices.ContainsFunc(strings.Fields(f.harmlessPrefixes), func(prefix string) bool {
+				_, matched := cutRelaxedPrefix(h.wildcardText, prefix, isEnvVarName(p.name))
+				return matched
+			}) {
+				h.kafkaName = harmlessSetting
 			}
-			if h.kafka != "" && (!strings.HasPrefix(h.kafka, nameless) || h.rest == "") {
+			if h.kafkaName != "" && (!strings.HasPrefix(h.kafkaName, unknownNamePrefix) || h.wildcardText == "") {
 				return h, true
 			}
 			if !ok {
@@ -72,73 +76,76 @@ func (f *framework) find(p property) (found hit, ok bool) {
 	return found, ok
 }
 
-// hits are the ways in which a row fits a property: the name of a channel may end at any point.
-func (w *row) hits(p property) []hit {
-	pattern, value, only := strings.Cut(w.names, "=")
-	if only && !strings.EqualFold(value, p.value) {
+// matches returns all the ways in which the mapping matches a property. There can be several,
+// because a channel name may end at any character.
+func (w *settingMapping) matches(p property) []settingMatch {
+	pattern, value, hasValue := strings.Cut(w.pattern, "=")
+	if hasValue && !strings.EqualFold(value, p.value) {
 		return nil
 	}
-	name, variable := plainName(p.name), isVariable(p.name)
-	before, after, several := strings.Cut(pattern, "{}")
-	if !several {
-		if rest, fits := fit(name, pattern, variable); fits {
-			return []hit{w.hit(p, "", rest)}
+	name, isEnv := normalizePropertyName(p.name), isEnvVarName(p.name)
+	before, after, hasChannel := strings.Cut(pattern, "{}")
+	if !hasChannel {
+		if rest, matched := matchPattern(name, pattern, isEnv); matched {
+			return []settingMatch{w.newMatch(p, "", rest)}
 		}
 		return nil
 	}
-	rest, fits := cutName(name, before, variable)
-	if !fits {
+	rest, matched := cutRelaxedPrefix(name, before, isEnv)
+	if !matched {
 		return nil
 	}
-	var all []hit
+	var all []settingMatch
 	for end := 1; end < len(rest); end++ {
-		if tail, fits := fit(rest[end:], after, variable); fits {
-			all = append(all, w.hit(p, rest[:end], tail))
+		if tail, matched := matchPattern(rest[end:], after, isEnv); matched {
+			all = append(all, w.newMatch(p, rest[:end], tail))
 		}
 	}
 	return all
 }
 
-func (w *row) hit(p property, channel, rest string) hit {
-	h := hit{property: p, of: w.of, channel: channel, kafka: w.kafka, rest: rest}
-	switch name, value, fixed := strings.Cut(w.kafka, "="); {
-	case w.kafka == "":
-		if w.of.Recognizes(rest) {
-			h.kafka = rest
+func (w *settingMapping) newMatch(p property, channel, rest string) settingMatch {
+	h := settingMatch{property: p, scope: w.scope, channel: channel, kafkaName: w.kafkaName, wildcardText: rest}
+	switch name, value, fixed := strings.Cut(w.kafkaName, "="); {
+	case w.kafkaName == "":
+		if w.scope.Recognizes(rest) {
+			h.kafkaName = rest
 		}
-	case strings.HasPrefix(w.kafka, beyond), strings.HasPrefix(w.kafka, nameless):
+	case strings.HasPrefix(w.kafkaName, notModelledPrefix), strings.HasPrefix(w.kafkaName, unknownNamePrefix):
 	case fixed:
-		h.kafka, h.value = name, value
+		h.kafkaName, h.value = name, value
 	default:
-		h.value = inKafkasUnit(w.kafka, p.value)
+		h.value = convertToKafkaUnit(w.kafkaName, p.value)
 	}
 	return h
 }
 
-// fit reports whether a name is of a pattern, and what its ** or * stands for.
-func fit(name, pattern string, variable bool) (rest string, fits bool) {
+// matchPattern reports whether name matches pattern, and returns the text that a trailing ** or *
+// matched.
+func matchPattern(name, pattern string, isEnv bool) (rest string, matched bool) {
 	literal := strings.TrimRight(pattern, "*")
-	rest, fits = cutName(name, literal, variable)
-	return rest, fits && (rest == "") == (literal == pattern)
+	rest, matched = cutRelaxedPrefix(name, literal, isEnv)
+	return rest, matched && (rest == "") == (literal == pattern)
 }
 
-// plainName is a name in small letters with points between its words: of a variable, KAFKA_ACKS, as
-// KafkaDockerWrapper.scala reads it, and of a map's key in brackets or quotes what is in them.
-func plainName(name string) string {
-	if isVariable(name) {
+// normalizePropertyName returns a property name in dotted form. An environment variable such as
+// KAFKA_ACKS is converted as in KafkaDockerWrapper.scala. Brackets and quotes around map keys are
+// removed.
+func normalizePropertyName(name string) string {
+	if isEnvVarName(name) {
 		return strings.NewReplacer("___", "-", "__", "_", "_", ".").Replace(strings.ToLower(name))
 	}
-	if list, number, is := strings.Cut(strings.TrimSuffix(name, "]"), "["); is && strings.Trim(number, "0123456789") == "" {
-		return list // an entry of one
+	if list, number, ok := strings.Cut(strings.TrimSuffix(name, "]"), "["); ok && strings.Trim(number, "0123456789") == "" {
+		return list // drop the list index
 	}
 	return strings.NewReplacer(".[", ".", "[", ".", "]", "", `"`, "", "'", "").Replace(name)
 }
 
-// cutName cuts a beginning off a name, which may be written otherwise: batch-size, batchSize,
-// batch_size; and a variable has nothing but points.
-func cutName(name, beginning string, variable bool) (rest string, fits bool) {
-	for _, c := range []byte(strings.ToLower(beginning)) {
-		for c != '.' && name != "" && (name[0] == '-' || name[0] == '_' || variable && name[0] == '.') {
+// cutRelaxedPrefix removes prefix from name, treating batch-size, batchSize and batch_size as
+// equal. In a name that comes from an environment variable, all separators are dots.
+func cutRelaxedPrefix(name, prefix string, isEnv bool) (rest string, matched bool) {
+	for _, c := range []byte(strings.ToLower(prefix)) {
+		for c != '.' && name != "" && (name[0] == '-' || name[0] == '_' || isEnv && name[0] == '.') {
 			name = name[1:]
 		}
 		switch {
@@ -152,66 +159,69 @@ func cutName(name, beginning string, variable bool) (rest string, fits bool) {
 	return name, true
 }
 
-// frameworkOf finds the framework whose words a file has: for this kind of client, or else for all, or
-// else for others.
-func frameworkOf(of kafkaconfig.Scope, all []property) framework {
-	known := frameworks(of)
-	for _, speaks := range []func(mark kafkaconfig.Scope) bool{
-		func(mark kafkaconfig.Scope) bool { return mark == of },
+// detectFramework returns the framework whose names a file uses. It prefers markers for the given
+// client type, then markers for all clients, then any marker.
+func detectFramework(scope kafkaconfig.Scope, all []property) framework {
+	known := knownFrameworks(scope)
+	for _, appliesTo := range []func(mark kafkaconfig.Scope) bool{
+		func(mark kafkaconfig.Scope) bool { return mark == scope },
 		func(mark kafkaconfig.Scope) bool { return mark == 0 },
 		func(kafkaconfig.Scope) bool { return true },
 	} {
 		for i := range known {
-			if slices.ContainsFunc(known[i].marks, func(mark row) bool { return speaks(mark.of) && slices.ContainsFunc(all, mark.marks) }) {
+			if slices.ContainsFunc(known[i].markers, func(mark settingMapping) bool {
+				return appliesTo(mark.scope) && slices.ContainsFunc(all, mark.identifiesFramework)
+			}) {
 				return known[i]
 			}
 		}
 	}
-	return kafkasOwn(of)
+	return plainKafkaFramework(scope)
 }
 
-// marks reports whether a property has a name that only one framework has; those in capitals are
-// variables.
-func (w *row) marks(p property) bool {
-	if variable := strings.TrimSuffix(w.names, "*"); isVariable(variable) {
-		return strings.HasPrefix(p.name, variable)
+// identifiesFramework reports whether a property matches this marker. Upper-case markers match
+// environment variables.
+func (w *settingMapping) identifiesFramework(p property) bool {
+	if prefix := strings.TrimSuffix(w.pattern, "*"); isEnvVarName(prefix) {
+		return strings.HasPrefix(p.name, prefix)
 	}
-	return len(w.hits(p)) > 0
+	return len(w.matches(p)) > 0
 }
 
-// nearest is the name that somebody who wrote an unknown one has most likely meant, "" if none is
-// near; misplaced: it is right but for its place.
-func (f *framework) nearest(c *client, h hit) (name string, misplaced bool) {
-	before, fromRow := strings.CutPrefix(h.kafka, nameless)
-	if !fromRow {
-		before = strings.TrimSuffix(plainName(h.name), h.rest)
+// suggestName returns the name that was most likely meant by an unknown property, or "" if none is
+// close. misplaced reports that the setting exists but has the wrong prefix.
+func (f *framework) suggestName(c *settingsClient, h settingMatch) (name string, misplaced bool) {
+	before, fromMapping := strings.CutPrefix(h.kafkaName, unknownNamePrefix)
+	if !fromMapping {
+		before = strings.TrimSuffix(normalizePropertyName(h.name), h.wildcardText)
 	}
-	rest, setting := c.all.endOf(h.rest)
+	rest, setting := c.kafkaSettings.cutSettingSuffix(h.wildcardText)
 	switch {
-	case h.rest == "":
+	case h.wildcardText == "":
 		name, misplaced = before, true
 	case setting != "" && rest == "" && before != "":
 		name, misplaced = before+setting, true
-	case fromRow:
-		name = f.nearestRow(plainName(h.name))
+	case fromMapping:
+		name = f.closestMappedName(normalizePropertyName(h.name))
 	default:
-		if near := diag.Suggest(h.rest, strings.Fields(c.place.Table().Names)); near != "" {
+		if near := diag.Suggest(h.wildcardText, strings.Fields(c.scope.Table().SettingNames)); near != "" {
 			name = before + near
 		}
 	}
-	if isVariable(h.name) {
+	if isEnvVarName(h.name) {
 		name = strings.ToUpper(strings.ReplaceAll(name, ".", "_"))
 	}
 	return name, misplaced
 }
 
-// nearestRow is the nearest of the names that stand in the table and begin alike.
-func (f *framework) nearestRow(name string) string {
+// closestMappedName returns the most similar name with the same parent in the framework's mappings,
+// or "".
+func (f *framework) closestMappedName(name string) string {
 	parent := name[:strings.LastIndexByte(name, '.')+1]
 	var names []string
-	for _, w := range f.rows {
-		if own, sibling := strings.CutPrefix(w.names, parent); sibling && !strings.ContainsAny(own, "*{=") {
-			names = append(names, own)
+	for _, w := range f.mappings {
+		if suffix, sibling := strings.CutPrefix(w.pattern, parent); sibling && !strings.ContainsAny(suffix, "*{=") {
+			names = append(names, suffix)
 		}
 	}
 	if near := diag.Suggest(name[len(parent):], names); near != "" {

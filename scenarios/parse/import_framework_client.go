@@ -10,174 +10,179 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// A client is whose settings are looked for in a file.
-type client struct {
-	place kafkaconfig.Scope
-	key   string   // what kept files call it
-	names []string // what a file may call it: its own name, then its topics
-	used  []string // the settings that count
-	all   words    // what Kafka has
+// A settingsClient is the broker, topic or client whose settings are being looked up in a file.
+type settingsClient struct {
+	scope            kafkaconfig.Scope
+	storageKey       string       // prefix of the client's settings in stored files
+	names            []string     // names that a file may use for the client: its name, then its topics
+	modelledSettings []string     // settings that the models use
+	kafkaSettings    settingIndex // all settings that Kafka defines
 }
 
-// What a file says to a client.
-type said struct {
-	settings []hit    // by Kafka's names, each once
-	unknown  []hit    // names in Kafka's part of the file that neither Kafka nor the framework has
-	unclear  []hit    // settings in names of the application's own, which may be this client's
-	again    []hit    // settings that stand there with another value too
-	channels []string // whose settings it may have, where they differ; it has those of the first
+// clientSettings holds the settings that a file contains for one client.
+type clientSettings struct {
+	settings          []settingMatch // at most one per Kafka setting
+	unknown           []settingMatch // names under a Kafka prefix that neither Kafka nor the framework defines
+	ambiguous         []settingMatch // application-specific names that may or may not apply to this client
+	conflicting       []settingMatch // settings that appear more than once with different values
+	ambiguousChannels []string       // candidate channels whose settings differ; the first is used
 }
 
-// of finds what a file says to the client.
-func (c *client) of(file *sortedFile) said {
-	var s said
-	chosen, channels := c.channel(file.hits)
-	notMine := func(h hit) bool {
-		return h.channel != "" && h.channel != chosen || h.kafka == topicOf || h.kafka == viaOf
+// extractSettings returns the settings in a file that apply to the client.
+func (c *settingsClient) extractSettings(file *classifiedProperties) clientSettings {
+	var s clientSettings
+	chosen, channels := c.chooseChannel(file.matches)
+	isIrrelevant := func(h settingMatch) bool {
+		return h.channel != "" && h.channel != chosen || h.kafkaName == channelTopic || h.kafkaName == channelTransport
 	}
-	own, unclear := c.within(file.rest)
-	s.channels, s.unknown = channels, slices.DeleteFunc(slices.Clone(file.unknown), notMine)
-	for _, h := range append(own, file.hits...) {
-		if notMine(h) {
+	custom, ambiguous := c.findInCustomNames(file.custom)
+	s.ambiguousChannels, s.unknown = channels, slices.DeleteFunc(slices.Clone(file.unknown), isIrrelevant)
+	for _, h := range append(custom, file.matches...) {
+		if isIrrelevant(h) {
 			continue
 		}
-		if before := s.take(h); before != h.value && slices.Contains(c.used, h.kafka) {
-			s.again = append(s.again, h)
+		if before := s.addSetting(h); before != h.value && slices.Contains(c.modelledSettings, h.kafkaName) {
+			s.conflicting = append(s.conflicting, h)
 		}
 	}
-	s.unclear = slices.DeleteFunc(unclear, func(h hit) bool {
-		return slices.ContainsFunc(s.settings, func(said hit) bool { return said.kafka == h.kafka })
+	s.ambiguous = slices.DeleteFunc(ambiguous, func(h settingMatch) bool {
+		return slices.ContainsFunc(s.settings, func(existing settingMatch) bool { return existing.kafkaName == h.kafkaName })
 	})
 	return s
 }
 
-// byItself are the settings that a framework gives such clients where nobody says anything else. They
-// have no line.
-func (f *framework) byItself(of kafkaconfig.Scope, said []hit) []hit {
-	says := func(name string) bool { return slices.ContainsFunc(said, func(h hit) bool { return h.kafka == name }) }
+// addDefaults appends the framework's default for each setting of the client type that is not yet
+// in settings. Defaults have line number 0.
+func (f *framework) addDefaults(scope kafkaconfig.Scope, settings []settingMatch) []settingMatch {
+	isSet := func(name string) bool {
+		return slices.ContainsFunc(settings, func(h settingMatch) bool { return h.kafkaName == name })
+	}
 	for _, d := range f.defaults {
-		name, value, _ := strings.Cut(d.kafka, "=")
-		// A producer with transactions has acks=all or none (ProducerConfig.java).
-		if d.of == of && !says(name) && (name != "acks" || !says("transactional.id")) {
-			said = append(said, hit{property: property{name: d.names, value: value}, of: of, kafka: name})
+		name, value, _ := strings.Cut(d.kafkaName, "=")
+		// A transactional producer cannot use an acks value other than all (ProducerConfig.java).
+		if d.scope == scope && !isSet(name) && (name != "acks" || !isSet("transactional.id")) {
+			settings = append(settings, settingMatch{property: property{name: d.pattern, value: value}, scope: scope, kafkaName: name})
 		}
 	}
-	return said
+	return settings
 }
 
-// A sortedFile is what the properties of a file are for one kind of client.
-type sortedFile struct {
-	framework framework
-	hits      []hit      // what the framework or Kafka has
-	unknown   []hit      // what belongs to them and is not known
-	rest      []property // what an application calls by names of its own
-	known     int        // how many properties the framework or Kafka has, for any client
-	madeUp    int        // how many others are about a client of Kafka
+// classifiedProperties holds the properties of a file, classified for one client type.
+type classifiedProperties struct {
+	framework        framework
+	matches          []settingMatch // properties that the framework or Kafka defines
+	unknown          []settingMatch // undefined names under a framework or Kafka prefix
+	custom           []property     // properties with application-specific names
+	knownCount       int            // number of defined properties, for any client type
+	customKafkaCount int            // number of custom properties that look like Kafka client settings
 }
 
-func sortFile(of kafkaconfig.Scope, all []property, names words) *sortedFile {
-	s := &sortedFile{framework: frameworkOf(of, all)}
-	broker := of != kafkaconfig.BrokerScope && slices.ContainsFunc(all, isBrokers)
+func classifyProperties(scope kafkaconfig.Scope, all []property, names settingIndex) *classifiedProperties {
+	s := &classifiedProperties{framework: detectFramework(scope, all)}
+	broker := scope != kafkaconfig.BrokerScope && slices.ContainsFunc(all, isBrokerEnvVar)
 	for _, p := range all {
-		h, ok := s.framework.find(p)
-		before, setting := names.endOf(plainName(p.name))
-		mine := h.of == 0 || h.of == of
+		h, ok := s.framework.matchProperty(p)
+		before, setting := names.cutSettingSuffix(normalizePropertyName(p.name))
+		inScope := h.scope == 0 || h.scope == scope
 		switch {
-		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // a broker's, in the same file
-		case !ok || h.kafka == "" && s.framework.name == "" && before != "" && kafkaconfig.CanonicalName(of, p.name) == "":
-			if s.rest = append(s.rest, p); kafkaconfig.Scope(0).Recognizes(setting) && (isAboutKafka(before) || isKafkasAlone(setting)) {
-				s.madeUp++
+		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // skip a broker's variable in a client's file
+		case !ok || h.kafkaName == "" && s.framework.name == "" && before != "" && kafkaconfig.ExplainAlias(scope, p.name) == "":
+			if s.custom = append(s.custom, p); kafkaconfig.Scope(0).Recognizes(setting) && (mentionsKafka(before) || isKafkaSpecific(setting)) {
+				s.customKafkaCount++
 			}
-		case h.kafka != "" && !strings.HasPrefix(h.kafka, nameless):
-			if s.known++; mine {
-				s.hits = append(s.hits, h)
+		case h.kafkaName != "" && !strings.HasPrefix(h.kafkaName, unknownNamePrefix):
+			if s.knownCount++; inScope {
+				s.matches = append(s.matches, h)
 			}
-		case mine:
+		case inScope:
 			s.unknown = append(s.unknown, h)
 		}
 	}
 	return s
 }
 
-// isBrokers reports whether a variable is of a broker's container.
-func isBrokers(p property) bool {
-	name, is := strings.CutPrefix(plainName(p.name), "kafka.")
-	return is && isVariable(p.name) && kafkaconfig.BrokerScope.Defines(name) && !kafkaconfig.Scope(0).Recognizes(name)
+// isBrokerEnvVar reports whether p is an environment variable of a broker container.
+func isBrokerEnvVar(p property) bool {
+	name, ok := strings.CutPrefix(normalizePropertyName(p.name), "kafka.")
+	return ok && isEnvVarName(p.name) && kafkaconfig.BrokerScope.Defines(name) && !kafkaconfig.Scope(0).Recognizes(name)
 }
 
-// take adds a setting, in the place of one of an earlier row, and returns what was said under the
-// same name before.
-func (s *said) take(h hit) (before string) {
-	i := slices.IndexFunc(s.settings, func(said hit) bool { return said.kafka == h.kafka && h.kafka != idle })
+// addSetting adds a setting, replacing one of equal or lower precedence. It returns the previous
+// value if the same property name was already set, and otherwise the new value.
+func (s *clientSettings) addSetting(h settingMatch) (before string) {
+	i := slices.IndexFunc(s.settings, func(existing settingMatch) bool {
+		return existing.kafkaName == h.kafkaName && h.kafkaName != harmlessSetting
+	})
 	if i < 0 {
 		s.settings = append(s.settings, h)
 		return h.value
 	}
-	said := s.settings[i]
-	if said.row <= h.row {
+	existing := s.settings[i]
+	if existing.precedence <= h.precedence {
 		s.settings[i] = h
 	}
-	if said.name == h.name {
-		return said.value
+	if existing.name == h.name {
+		return existing.value
 	}
 	return h.value
 }
 
-// channel chooses the one of several channels whose settings a client has. Where nothing tells, and
-// they differ in what is used, others has them all.
-func (c *client) channel(hits []hit) (chosen string, others []string) {
-	said := func(channel, kafka string) (value string) {
-		for _, h := range hits {
-			if h.channel == channel && h.kafka == kafka {
+// chooseChannel selects the channel whose settings apply to the client. If no name matches and the
+// candidates differ in a modelled setting, others lists all candidates.
+func (c *settingsClient) chooseChannel(matches []settingMatch) (chosen string, others []string) {
+	valueOf := func(channel, kafkaName string) (value string) {
+		for _, h := range matches {
+			if h.channel == channel && h.kafkaName == kafkaName {
 				value = h.value
 			}
 		}
 		return value
 	}
-	all, own := c.channels(hits, said)
+	all, configured := c.candidateChannels(matches, valueOf)
 	for _, name := range c.names {
 		for _, channel := range all {
-			function, _ := functionOf(channel)
-			if rest, same := cutName(channel, name, true); same && rest == "" || function == name || said(channel, "group.id") == name ||
-				slices.Contains(strings.Split(said(channel, topicOf), ","), name) {
+			function, _ := splitChannelName(channel)
+			if rest, same := cutRelaxedPrefix(channel, name, true); same && rest == "" || function == name || valueOf(channel, "group.id") == name ||
+				slices.Contains(strings.Split(valueOf(channel, channelTopic), ","), name) {
 				return channel, nil
 			}
 		}
 	}
-	if len(own) == 0 || slices.Contains(own, "default") {
+	if len(configured) == 0 || slices.Contains(configured, "default") {
 		return "default", nil
 	}
 	differ := func(channel string) bool {
-		return slices.ContainsFunc(hits, func(h hit) bool {
-			return (h.channel == channel || h.channel == own[0]) && slices.Contains(c.used, h.kafka) && said(channel, h.kafka) != said(own[0], h.kafka)
+		return slices.ContainsFunc(matches, func(h settingMatch) bool {
+			return (h.channel == channel || h.channel == configured[0]) && slices.Contains(c.modelledSettings, h.kafkaName) && valueOf(channel, h.kafkaName) != valueOf(configured[0], h.kafkaName)
 		})
 	}
-	if slices.ContainsFunc(own, differ) {
-		return own[0], own
+	if slices.ContainsFunc(configured, differ) {
+		return configured[0], configured
 	}
-	return own[0], nil
+	return configured[0], nil
 }
 
-// channels are those that may be the client's, and of them those that have settings of such clients.
-func (c *client) channels(hits []hit, said func(channel, kafka string) string) (all, own []string) {
-	for _, h := range hits {
-		via := strings.ToLower(said(h.channel, viaOf))
-		if _, of := functionOf(h.channel); h.channel == "" || via != "" && !strings.Contains(via, "kafka") || of != 0 && of != c.place {
+// candidateChannels returns the Kafka channels that could belong to the client, and the subset that
+// has settings for its client type.
+func (c *settingsClient) candidateChannels(matches []settingMatch, valueOf func(channel, kafkaName string) string) (all, configured []string) {
+	for _, h := range matches {
+		transport := strings.ToLower(valueOf(h.channel, channelTransport))
+		if _, scope := splitChannelName(h.channel); h.channel == "" || transport != "" && !strings.Contains(transport, "kafka") || scope != 0 && scope != c.scope {
 			continue
 		}
 		if !slices.Contains(all, h.channel) {
 			all = append(all, h.channel)
 		}
-		if h.of == c.place && !slices.Contains(own, h.channel) {
-			own = append(own, h.channel)
+		if h.scope == c.scope && !slices.Contains(configured, h.channel) {
+			configured = append(configured, h.channel)
 		}
 	}
-	return all, own
+	return all, configured
 }
 
-// functionOf takes a channel's name apart: orders-out, or orders-out-0 as Spring Cloud Stream calls
-// those of a function, which only such clients have.
-func functionOf(channel string) (function string, of kafkaconfig.Scope) {
+// splitChannelName splits a channel name such as orders-out or orders-out-0. The numbered form is a
+// Spring Cloud Stream function binding, which also determines the client type.
+func splitChannelName(channel string) (function string, scope kafkaconfig.Scope) {
 	parts := regexp.MustCompile(`^(.+)-(in|out)(-\d+)?$`).FindStringSubmatch(channel)
 	switch {
 	case parts == nil:
@@ -190,10 +195,10 @@ func functionOf(channel string) (function string, of kafkaconfig.Scope) {
 	return parts[1], kafkaconfig.ProducerScope
 }
 
-// inKafkasUnit gives a setting of a framework Kafka's unit: there a time may be 3s or PT3S, and a
-// size 16KB (Spring's DurationStyle and DataSize).
-func inKafkasUnit(kafka, value string) string {
-	if strings.HasSuffix(kafka, ".ms") {
+// convertToKafkaUnit converts a framework value such as 3s, PT3S or 16KB to milliseconds or bytes
+// (Spring's DurationStyle and DataSize).
+func convertToKafkaUnit(kafkaName, value string) string {
+	if strings.HasSuffix(kafkaName, ".ms") {
 		if d, err := kafkaconfig.ParseISODuration(value); err == nil {
 			return strconv.FormatInt(d.Milliseconds(), 10)
 		}
@@ -210,69 +215,71 @@ func inKafkasUnit(kafka, value string) string {
 	return value
 }
 
-// within finds settings in names that an application has made up, such as app.kafka.producer.acks.
-// Unclear are those that may be this client's or not.
-func (c *client) within(all []property) (found, unclear []hit) {
-	not, role := regexp.MustCompile(`(?i)consumer|listener|subscriber`), regexp.MustCompile(`(?i)producer|publisher`)
-	if c.place == kafkaconfig.ConsumerScope {
-		not, role = role, not
+// findInCustomNames finds Kafka settings in application-specific names such as
+// app.kafka.producer.acks. Settings that may or may not belong to this client are returned as
+// ambiguous.
+func (c *settingsClient) findInCustomNames(all []property) (found, ambiguous []settingMatch) {
+	otherRole, role := regexp.MustCompile(`(?i)consumer|listener|subscriber`), regexp.MustCompile(`(?i)producer|publisher`)
+	if c.scope == kafkaconfig.ConsumerScope {
+		otherRole, role = role, otherRole
 	}
 	best := make(map[string]int)
 	for _, p := range all {
-		before, name := c.all.endOf(plainName(p.name))
-		if !slices.Contains(c.used, name) || not.MatchString(before) {
+		before, name := c.kafkaSettings.cutSettingSuffix(normalizePropertyName(p.name))
+		if !slices.Contains(c.modelledSettings, name) || otherRole.MatchString(before) {
 			continue
 		}
-		sure := 0 // how surely it is meant for this client
-		for i, sign := range []bool{
-			isKafkasAlone(name), role.MatchString(before), isAboutKafka(before),
-			slices.ContainsFunc(c.names, func(own string) bool { return strings.Contains("."+before+".", "."+own+".") }),
+		confidence := 0 // higher if the property more likely belongs to this client
+		for i, evidence := range []bool{
+			isKafkaSpecific(name), role.MatchString(before), mentionsKafka(before),
+			slices.ContainsFunc(c.names, func(clientName string) bool { return strings.Contains("."+before+".", "."+clientName+".") }),
 		} {
-			if sign {
-				sure += 1 << i
+			if evidence {
+				confidence += 1 << i
 			}
 		}
-		h := hit{property: p, row: -1, of: c.place, kafka: name}
-		h.value = inKafkasUnit(name, p.value)
-		switch i := slices.IndexFunc(found, func(other hit) bool { return other.kafka == name }); {
-		case sure < 4:
-			if sure > 0 {
-				unclear = append(unclear, h)
+		h := settingMatch{property: p, precedence: -1, scope: c.scope, kafkaName: name}
+		h.value = convertToKafkaUnit(name, p.value)
+		switch i := slices.IndexFunc(found, func(other settingMatch) bool { return other.kafkaName == name }); {
+		case confidence < 4:
+			if confidence > 0 {
+				ambiguous = append(ambiguous, h)
 			}
 		case i < 0:
-			found, best[name] = append(found, h), sure
-		case sure > best[name]:
-			found[i], best[name] = h, sure
-		case sure == best[name] && found[i].value != h.value:
-			unclear = append(unclear, found[i], h)
+			found, best[name] = append(found, h), confidence
+		case confidence > best[name]:
+			found[i], best[name] = h, confidence
+		case confidence == best[name] && found[i].value != h.value:
+			ambiguous = append(ambiguous, found[i], h)
 		}
 	}
-	return slices.DeleteFunc(found, func(h hit) bool {
-		return slices.ContainsFunc(unclear, func(other hit) bool { return other.kafka == h.kafka && other.name == h.name })
-	}), unclear
+	return slices.DeleteFunc(found, func(h settingMatch) bool {
+		return slices.ContainsFunc(ambiguous, func(other settingMatch) bool { return other.kafkaName == h.kafkaName && other.name == h.name })
+	}), ambiguous
 }
 
-// isAboutKafka reports whether a name that an application has made up speaks of Kafka.
-func isAboutKafka(name string) bool { return strings.Contains(strings.ToLower(name), "kafka") }
+// mentionsKafka reports whether name contains "kafka" in any case.
+func mentionsKafka(name string) bool { return strings.Contains(strings.ToLower(name), "kafka") }
 
-// isKafkasAlone reports whether hardly anything but Kafka has a setting of this name.
-func isKafkasAlone(name string) bool {
+// isKafkaSpecific reports whether a setting name is unlikely to be used by anything other than
+// Kafka.
+func isKafkaSpecific(name string) bool {
 	return !regexp.MustCompile(`^(batch|compression|heartbeat|isolation|re\w+|s[ae]\w+)\b`).MatchString(name)
 }
 
-// words are names of settings by what they are without the signs between their words.
-type words map[string]string
+// A settingIndex maps setting names without separators to their Kafka spelling.
+type settingIndex map[string]string
 
-func wordsOf(names ...string) words {
-	w := make(words)
+func newSettingIndex(names ...string) settingIndex {
+	w := make(settingIndex)
 	for name := range strings.FieldsSeq(strings.Join(names, " ")) {
-		w[bare(name)] = name
+		w[stripSeparators(name)] = name
 	}
 	return w
 }
 
-// bare is a name without what parts its words.
-func bare(name string) string {
+// stripSeparators returns name in lower case, without dots, hyphens and underscores.
+func stripSeparators(name string) string {
 	return strings.Map(func(c rune) rune {
 		switch {
 		case c == '.' || c == '-' || c == '_':
@@ -284,13 +291,13 @@ func bare(name string) string {
 	}, name)
 }
 
-// endOf finds the setting with which a name ends, the longest of several.
-func (w words) endOf(name string) (before, setting string) {
+// cutSettingSuffix splits name into a prefix and the longest Kafka setting that it ends with.
+func (w settingIndex) cutSettingSuffix(name string) (before, setting string) {
 	for i := range len(name) {
 		if i > 0 && strings.IndexByte(".-_", name[i-1]) < 0 {
 			continue
 		}
-		if setting := w[bare(name[i:])]; setting != "" {
+		if setting := w[stripSeparators(name[i:])]; setting != "" {
 			return name[:i], setting
 		}
 	}

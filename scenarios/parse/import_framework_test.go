@@ -13,25 +13,26 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Files as applications have them, by framework, and what they mean: in testdata/frameworks, where
-// the last part of each archive is written anew with GOLDEN=update. Then read it against the
+// Each archive in testdata/frameworks holds realistic configuration files, and its last section
+// holds the expected result. GOLDEN=update rewrites that section; check the changes against the
 // framework's documentation.
-func TestFilesOfFrameworks(t *testing.T) {
-	effort.Slow(t)
+func TestImportsFrameworkConfigFiles(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	tellArchives(t, "frameworks", func(t *testing.T, file txtar.File) string {
+	checkGoldenArchives(t, "frameworks", func(t *testing.T, file txtar.File) string {
 		t.Helper()
 		files := map[string]string{file.Name: string(file.Data)}
 		if strings.HasPrefix(file.Name, "broker/") {
-			return meaning(t, "cluster: {brokers: 3, config: {file: "+file.Name+"}}\n", files)
+			return describeImport(t, "cluster: {brokers: 3, config: {file: "+file.Name+"}}\n", files)
 		}
-		return meaning(t, "cluster: {brokers: 3}\nproducers: [{name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, config: {file: "+file.Name+"}}]\n", files) +
-			meaning(t, "cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, config: {file: "+file.Name+"}}]\n", files)
+		return describeImport(t, "cluster: {brokers: 3}\nproducers: [{name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, config: {file: "+file.Name+"}}]\n", files) +
+			describeImport(t, "cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, config: {file: "+file.Name+"}}]\n", files)
 	})
 }
 
-// tellArchives holds what files mean against the last part of the archives that they are in.
-func tellArchives(t *testing.T, folder string, tell func(*testing.T, txtar.File) string) {
+// checkGoldenArchives compares the descriptions of the files in each txtar archive with the
+// archive's last section.
+func checkGoldenArchives(t *testing.T, folder string, describe func(*testing.T, txtar.File) string) {
 	t.Helper()
 	archives, err := filepath.Glob("testdata/" + folder + "/*.txtar")
 	if err != nil || len(archives) == 0 {
@@ -47,7 +48,7 @@ func tellArchives(t *testing.T, folder string, tell func(*testing.T, txtar.File)
 			last := &archive.Files[len(archive.Files)-1]
 			var got strings.Builder
 			for _, file := range archive.Files[:len(archive.Files)-1] {
-				got.WriteString(file.Name + "\n" + tell(t, file))
+				got.WriteString(file.Name + "\n" + describe(t, file))
 			}
 			if string(last.Data) == got.String() {
 				return
@@ -62,15 +63,15 @@ func tellArchives(t *testing.T, folder string, tell func(*testing.T, txtar.File)
 	}
 }
 
-// meaning is what a scenario takes from its file, and what it says of it. What is kept of the file
-// means the same.
-func meaning(t *testing.T, config string, files map[string]string) string {
+// describeImport returns the settings and messages that result from importing a config file. It
+// also checks that the stored copy of the file gives the same hash.
+func describeImport(t *testing.T, config string, files map[string]string) string {
 	t.Helper()
 	source := "scenario: frameworks\nduration: 1 min\ntopics: [{name: orders, partitions: 4, replication_factor: 3}]\n" + config
-	s, problems := withFiles(source, files)
+	s, problems := parseWithFiles(source, files)
 	if len(problems) > 0 && strings.Contains(problems[0].Message, "members is missing") {
 		source = strings.Replace(source, "processing:", "members: 2, processing:", 1)
-		s, problems = withFiles(source, files)
+		s, problems = parseWithFiles(source, files)
 	}
 	var out strings.Builder
 	for _, p := range problems {
@@ -79,28 +80,28 @@ func meaning(t *testing.T, config string, files map[string]string) string {
 	if len(problems) > 0 {
 		return out.String()
 	}
-	say := func(what string, settings []scenario.Setting) {
-		out.WriteString("  " + what)
+	printSettings := func(label string, settings []scenario.Setting) {
+		out.WriteString("  " + label)
 		for _, s := range settings {
 			out.WriteString(" " + s.Name + "=" + s.Value)
 		}
 		out.WriteString("\n")
 	}
 	for i := range s.Producers {
-		say("producer", s.Producers[i].Settings)
+		printSettings("producer", s.Producers[i].Settings)
 	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		say(fmt.Sprintf("consumer members=%d commit=%d", g.Members, g.Commit), g.Settings)
+		printSettings(fmt.Sprintf("consumer members=%d commit=%d", g.Members, g.Commit), g.Settings)
 	}
 	if len(s.Producers)+len(s.Groups) == 0 {
-		say("broker", s.Clusters[0].Settings)
+		printSettings("broker", s.Clusters[0].Settings)
 	}
 	for _, w := range s.Warnings {
 		fmt.Fprintf(&out, "  %s%s\n", map[bool]string{true: "first: "}[w.Doubt], w.Message)
 	}
-	again, problems := Scenario("again.yaml", []byte(source), Options{ReadFile: ReadFiles(s.Files)})
-	if len(problems) > 0 || again.SHA256 != s.SHA256 {
+	reparsed, problems := Scenario("again.yaml", []byte(source), Options{ReadFile: ReadFiles(s.Files)})
+	if len(problems) > 0 || reparsed.SHA256 != s.SHA256 {
 		t.Errorf("what is kept means something else: %v\n%+v", problems, s.Files)
 	}
 	return out.String()

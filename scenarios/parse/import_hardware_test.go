@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestProfilesAreReadAsWritten(t *testing.T) {
+func TestHardwareProfilesRoundTrip(t *testing.T) {
 	t.Parallel()
 	for _, name := range hardware.ProfileNames() {
 		want := shippedProfile(t, name)
@@ -43,8 +43,8 @@ func TestProfilesAreReadAsWritten(t *testing.T) {
 	}
 }
 
-// TestCleanLoadWithoutP99IsFixed: profiles from before the p99 stay what they
-// were, and one that builds on another keeps the other's spread.
+// A profile without clean_load_p99 has a fixed load time, as it did before that key existed. A
+// profile that overrides only the median keeps its base profile's ratio of p99 to median.
 func TestCleanLoadWithoutP99IsFixed(t *testing.T) {
 	t.Parallel()
 	source, _ := scenario.HardwareSource("container")
@@ -58,7 +58,7 @@ func TestCleanLoadWithoutP99IsFixed(t *testing.T) {
 	if base := shippedProfile(t, "container").CleanLoad; len(problems) > 0 || h.CleanLoad != (scenario.Latency{Median: base.Median, P99: base.Median}) {
 		t.Errorf("%+v, %v", h, problems)
 	}
-	// Longer than any other latency may be.
+	// The limit for clean_load is higher than for other latencies, so 2 min is valid.
 	h, _, problems = ParseHardware("new.yaml", []byte("profile: container\nclean_load: 2 min\n"))
 	if base := shippedProfile(t, "container").CleanLoad; len(problems) > 0 ||
 		h.CleanLoad != (scenario.Latency{Median: 2 * time.Minute, P99: scaledP99(2*time.Minute, base)}) {
@@ -66,8 +66,8 @@ func TestCleanLoadWithoutP99IsFixed(t *testing.T) {
 	}
 }
 
-// TestScenariosNameProfileFiles: what a calibration found is a machine to run on.
-func TestScenariosNameProfileFiles(t *testing.T) {
+// A scenario can use a profile file, such as a calibration writes, as its hardware.
+func TestScenarioLoadsHardwareProfileFile(t *testing.T) {
 	t.Parallel()
 	read := func(name string) ([]byte, error) {
 		switch name {
@@ -78,11 +78,11 @@ func TestScenariosNameProfileFiles(t *testing.T) {
 		}
 		return nil, errors.New("open " + name + ": no such file")
 	}
-	on := func(machine string) []byte {
-		return []byte(strings.Replace(small, "brokers: 3", "brokers: 3, hardware: "+machine, 1))
+	withHardware := func(machine string) []byte {
+		return []byte(strings.Replace(smallScenario, "brokers: 3", "brokers: 3, hardware: "+machine, 1))
 	}
 	for machine, cores := range map[string]int{"mine.yaml": shippedProfile(t, "container").Cores, "{profile: mine.yaml, cores: 7}": 7} {
-		spec, problems := Scenario("test.yaml", on(machine), Options{ReadFile: read})
+		spec, problems := Scenario("test.yaml", withHardware(machine), Options{ReadFile: read})
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", machine, problems)
 			continue
@@ -95,11 +95,11 @@ func TestScenariosNameProfileFiles(t *testing.T) {
 		"none.yaml": "hardware: open none.yaml: no such file",
 		"bad.yml":   "hardware: bad.yml:2:8: cores: ",
 	} {
-		if _, problems := Scenario("test.yaml", on(machine), Options{ReadFile: read}); len(problems) != 1 || !strings.HasPrefix(problems[0].Message, want) {
+		if _, problems := Scenario("test.yaml", withHardware(machine), Options{ReadFile: read}); len(problems) != 1 || !strings.HasPrefix(problems[0].Message, want) {
 			t.Errorf("%s: %v, want %q", machine, problems, want)
 		}
 	}
-	if _, problems := Scenario("test.yaml", on("mine.yaml"), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot be read") {
+	if _, problems := Scenario("test.yaml", withHardware("mine.yaml"), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot be read") {
 		t.Errorf("without files: %v", problems)
 	}
 }
@@ -124,7 +124,7 @@ func TestProfileFilesKeepTheirCalibration(t *testing.T) {
 	}
 }
 
-func mustSource(t *testing.T, name string) []byte {
+func mustProfileSource(t *testing.T, name string) []byte {
 	t.Helper()
 	source, found := scenario.HardwareSource(name)
 	if !found {
@@ -133,7 +133,7 @@ func mustSource(t *testing.T, name string) []byte {
 	return source
 }
 
-func TestProblemsOfProfileFiles(t *testing.T) {
+func TestReportsErrorsInProfileFiles(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ source, want string }{
 		{"profile: container\ncores: 4\nwakup: 1 ms\n", `p.yaml:3:1: unknown key "wakup" of a machine; the nearest known is wakeup`},
@@ -141,7 +141,7 @@ func TestProblemsOfProfileFiles(t *testing.T) {
 		{"profile: containr\n", `p.yaml:1:10: profile: there is no profile "containr"; did you mean container?`},
 		{"cores: [1]\n", "p.yaml:1:8: cores is a list; a setting has a single value"},
 		{
-			strings.Replace(string(mustSource(t, "m7g.xlarge")), "\nspeed:", "\n# speed:", 1),
+			strings.Replace(string(mustProfileSource(t, "m7g.xlarge")), "\nspeed:", "\n# speed:", 1),
 			"p.yaml:3:1: speed is missing in the profile; add it, or a shipped profile to take it from, as in profile: container",
 		},
 		{"- cores\n", "p.yaml:1:1: the profile is a list; it must be a map of a machine's figures, as in cores: 4"},
@@ -153,7 +153,7 @@ func TestProblemsOfProfileFiles(t *testing.T) {
 	}
 }
 
-func TestScenariosOnOtherMachines(t *testing.T) {
+func TestWithHardwareReplacesAllBrokerHardware(t *testing.T) {
 	t.Parallel()
 	const file = "scenario: s\nduration: 1 s\ncluster: {brokers: [{hardware: m7g.xlarge}, {}], hardware: %}\n" +
 		"topics: [{name: t, partitions: 1, replication_factor: 1}]\n"

@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// awsTarget is the configuration of a target tracking policy of AWS, which may stand alone or
-// in the document of put-scaling-policy; nil where there is none.
-func (n *node) awsTarget() *node {
+// targetTrackingConfig returns the configuration of an AWS target tracking policy, or nil. The
+// configuration is either n itself or nested in a put-scaling-policy document.
+func (n *node) targetTrackingConfig() *node {
 	for _, key := range []string{"TargetTrackingScalingPolicyConfiguration", "TargetTrackingConfiguration"} {
 		if inner := n.get(key); inner != nil {
 			return inner
@@ -21,76 +21,78 @@ func (n *node) awsTarget() *node {
 	return nil
 }
 
-// awsPolicy translates a target tracking policy of Application Auto Scaling, or of EC2.
-func (r *reader) awsPolicy(m *manifest, n *node) {
-	m.say("kind", "target_tracking", n.at)
-	config := n.awsTarget()
+// translateAWSPolicy translates a target tracking policy of Application Auto Scaling or EC2 Auto
+// Scaling.
+func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
+	m.setText("kind", "target_tracking", n.pos)
+	config := n.targetTrackingConfig()
 	if config != n {
-		ignored := map[string]part{"TargetTrackingScalingPolicyConfiguration": nil, "TargetTrackingConfiguration": nil}
+		handlers := map[string]keyHandler{"TargetTrackingScalingPolicyConfiguration": nil, "TargetTrackingConfiguration": nil}
 		for _, key := range []string{
 			"PolicyName", "PolicyARN", "PolicyType", "ServiceNamespace", "ResourceId", "ScalableDimension", "AutoScalingGroupName",
 			"CreationTime", "Alarms", "Enabled", "ScalingTargetId", "Name", "AutoscalingGroupName", "EstimatedInstanceWarmup",
 		} {
-			ignored[key] = nil
+			handlers[key] = nil
 		}
-		ignored["MaxCapacity"] = m.as("max")
-		ignored["MinCapacity"] = func(n *node) {
-			if n.text != "0" { // none has no metric that would bring the first
+		handlers["MaxCapacity"] = m.copyAs("max")
+		handlers["MinCapacity"] = func(n *node) {
+			if n.text != "0" { // with 0 members, no metric could trigger a scale-out
 				m.set("min", n)
 			}
 		}
-		m.each(n, "", ignored)
+		m.handleKeys(n, "", handlers)
 	}
 	var name, value, statistic *node
-	each := false // an expression has made it a member's
-	m.each(config, "", map[string]part{
+	isPerMember := false // set if a metric math expression divides by the number of members
+	m.handleKeys(config, "", map[string]keyHandler{
 		"TargetValue":      func(n *node) { value = n },
-		"ScaleOutCooldown": m.awsSeconds("scale_out_cooldown"),
-		"ScaleInCooldown":  m.awsSeconds("scale_in_cooldown"),
+		"ScaleOutCooldown": m.copyAsSeconds("scale_out_cooldown"),
+		"ScaleInCooldown":  m.copyAsSeconds("scale_in_cooldown"),
 		"DisableScaleIn": func(n *node) {
 			if n.text == "true" {
-				m.say("low_points", "1000000000", n.at) // longer than any run
+				m.setText("low_points", "1000000000", n.pos) // more data points than any run has, which disables scale-in
 			}
 		},
 		"PredefinedMetricSpecification": func(metric *node) {
-			m.each(metric, "PredefinedMetricSpecification.", map[string]part{
+			m.handleKeys(metric, "PredefinedMetricSpecification.", map[string]keyHandler{
 				"ResourceLabel": nil, "PredefinedMetricType": func(n *node) { name = n },
 			})
 		},
 		"CustomizedMetricSpecification": func(metric *node) {
-			m.each(metric, "CustomizedMetricSpecification.", map[string]part{
+			m.handleKeys(metric, "CustomizedMetricSpecification.", map[string]keyHandler{
 				"MetricName": func(n *node) { name = n }, "Namespace": nil, "Dimensions": nil, "Unit": nil, "Statistic": func(n *node) { statistic = n },
-				"Metrics": func(n *node) { name, each = n.awsMath() },
+				"Metrics": func(n *node) { name, isPerMember = n.parseAWSMetricMath() },
 			})
 		},
 	})
 	switch {
 	case value == nil:
-		r.problem(config.at, "the policy has no TargetValue")
+		r.errorf(config.pos, "the policy has no TargetValue")
 	case name == nil:
-		r.problem(config.at, "the policy names no metric: PredefinedMetricSpecification or CustomizedMetricSpecification is missing")
+		r.errorf(config.pos, "the policy names no metric: PredefinedMetricSpecification or CustomizedMetricSpecification is missing")
 	default:
-		m.rename([]*node{name})
-		s, known := r.recognized(m, name)
-		if each {
-			s.of = ofMember
+		m.selectOverriddenMetric([]*node{name})
+		s, known := r.identifyMetric(m, name)
+		if isPerMember {
+			s.granularity = perMember
 		}
 		switch {
 		case !known:
-		case s.is == "cpu":
-			m.follows("cpu", value.text+" %", "", name.at, value.at)
+		case s.measures == "cpu":
+			m.addMetric("cpu", value.text+" %", "", name.pos, value.pos)
 			if statistic != nil && statistic.text != "Average" {
-				m.notes = append(m.notes, note{statistic.at, "the statistic " + quantity.Quote(statistic.text) + " is not modelled: the average of all members counts"})
+				m.notes = append(m.notes, note{statistic.pos, "the statistic " + quantity.Quote(statistic.text) + " is not modelled: the average of all members counts"})
 			}
 		default:
-			r.follow(m, s, name, value, averaged, 0)
+			r.addMonitoringMetric(m, s, name, value, aggregateAverage, 0)
 		}
 	}
 }
 
-// awsMath finds the metric of an expression, and whether that divides it by the members, as the
-// documentation's backlog per instance does. Where it does something else it stands for itself.
-func (n *node) awsMath() (name *node, each bool) {
+// parseAWSMetricMath returns the metric of a CloudWatch metric math expression, and whether the
+// expression divides it by the number of members, like "backlog per instance" in the AWS
+// documentation. Any other expression is itself returned as the metric name.
+func (n *node) parseAWSMetricMath() (name *node, isPerMember bool) {
 	metrics, returned := make(map[string]*node), (*node)(nil)
 	for _, item := range n.items {
 		if id := item.get("Id"); id != nil {
@@ -116,13 +118,13 @@ func (n *node) awsMath() (name *node, each bool) {
 	if parts == nil || metrics[parts[1]] == nil || metrics[parts[2]] == nil {
 		return expression, false
 	}
-	members := []string{"RunningTaskCount", "DesiredTaskCount", "GroupInServiceInstances", "GroupDesiredCapacity"}
-	if !slices.Contains(members, metrics[parts[2]].text) {
+	memberCountMetrics := []string{"RunningTaskCount", "DesiredTaskCount", "GroupInServiceInstances", "GroupDesiredCapacity"}
+	if !slices.Contains(memberCountMetrics, metrics[parts[2]].text) {
 		return expression, false
 	}
 	return metrics[parts[1]], true
 }
 
-func (m *manifest) awsSeconds(key string) part {
-	return func(n *node) { m.say(key, n.text+" s", n.at) }
+func (m *manifestImport) copyAsSeconds(key string) keyHandler {
+	return func(n *node) { m.setText(key, n.text+" s", n.pos) }
 }

@@ -6,11 +6,12 @@ import (
 	"strings"
 )
 
-// A policy of AWS often stands in a template: of CloudFormation, whose tags no reader of YAML knows,
-// or of Terraform, which is read into the form that CloudFormation has.
+// AWS scaling policies are often part of a template. CloudFormation templates use YAML tags that
+// must be removed before parsing. Terraform files are converted to CloudFormation's structure.
 
-// withoutTags is a template of CloudFormation without !Ref, !Sub and the like. Columns stay.
-func withoutTags(text string) string {
+// stripCloudFormationTags replaces tags such as !Ref and !Sub with spaces, which preserves column
+// numbers.
+func stripCloudFormationTags(text string) string {
 	if !strings.Contains(text, "AWS::") {
 		return text
 	}
@@ -19,25 +20,26 @@ func withoutTags(text string) string {
 	})
 }
 
-// isTerraform reports whether a file has a policy in Terraform's language.
+// isTerraform reports whether text contains an autoscaling policy in Terraform syntax.
 func isTerraform(text string) bool {
 	return regexp.MustCompile(`(?m)^\s*resource\s+"aws_(app)?autoscaling_policy"`).MatchString(text)
 }
 
-// policies are those of AWS that scale a group, with what their template says beside them: the fewest
-// and most members, and defaults of parameters.
-func (r *reader) policies(found, roots []*node) []*node {
+// completeAWSPolicies adds the minimum and maximum capacity and the parameter defaults of a
+// template to its scaling policies. If only one of several policies uses a modelled metric, it
+// drops the others.
+func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 	if len(found) == 0 || found[0].get("kind") != nil {
 		return found
 	}
-	if others := slices.DeleteFunc(slices.Clone(found), (*node).scalesByOther); len(others) == 1 && len(found) > 1 {
-		r.doubts = append(r.doubts, note{found[0].at, "another policy of the file is left out, as what it follows is not modelled: Application Auto Scaling removes members only if all policies would"})
-		found = others
+	if modelled := slices.DeleteFunc(slices.Clone(found), (*node).usesUnmodelledMetric); len(modelled) == 1 && len(found) > 1 {
+		r.caveats = append(r.caveats, note{found[0].pos, "another policy of the file is left out, as what it follows is not modelled: Application Auto Scaling removes members only if all policies would"})
+		found = modelled
 	}
 	parameters := make(map[string]*node)
 	var bounds []*node
 	for _, root := range roots {
-		for _, e := range root.templates() {
+		for _, e := range root.templateEntries() {
 			switch value := e.value; {
 			case value.get("Default") != nil:
 				parameters[e.key] = value.get("Default")
@@ -47,136 +49,138 @@ func (r *reader) policies(found, roots []*node) []*node {
 		}
 	}
 	if len(found) == 1 && len(bounds) == 1 {
-		one := *found[0]
+		merged := *found[0]
 		for _, key := range []string{"MinCapacity", "MaxCapacity"} {
 			if value := bounds[0].get(key); value != nil {
-				one.entries = append(slices.Clone(one.entries), entry{key, value.at, value})
+				merged.entries = append(slices.Clone(merged.entries), mapEntry{key, value.pos, value})
 			}
 		}
-		found = []*node{&one}
+		found = []*node{&merged}
 	}
 	for _, policy := range found {
-		policy.fillIn(parameters)
+		policy.substituteParameters(parameters)
 	}
 	return found
 }
 
-// templates are the parameters and the resources of a template, each by its name.
-func (n *node) templates() []entry {
-	var all []entry
+// templateEntries returns the parameters and resources of a CloudFormation template, keyed by name.
+func (n *node) templateEntries() []mapEntry {
+	var all []mapEntry
 	if parameters := n.get("Parameters"); parameters != nil {
 		all = append(all, parameters.entries...)
 	}
 	if resources := n.get("Resources"); resources != nil {
 		for _, e := range resources.entries {
 			if properties := e.value.get("Properties"); properties != nil {
-				all = append(all, entry{e.key, e.at, properties})
+				all = append(all, mapEntry{e.key, e.pos, properties})
 			}
 		}
 	}
-	if targets := n.get("ScalableTargets"); targets != nil { // what describe-scalable-targets prints
+	if targets := n.get("ScalableTargets"); targets != nil { // output of the AWS command describe-scalable-targets
 		for _, target := range targets.items {
-			all = append(all, entry{"", target.at, target})
+			all = append(all, mapEntry{"", target.pos, target})
 		}
 	}
 	return all
 }
 
-// fillIn puts the defaults of parameters where a template refers to them.
-func (n *node) fillIn(parameters map[string]*node) {
-	refers := n.text
+// substituteParameters replaces references to template parameters with their default values.
+func (n *node) substituteParameters(parameters map[string]*node) {
+	name := n.text
 	if ref := n.get("Ref"); ref != nil {
-		refers = ref.text
+		name = ref.text
 	}
-	if is := parameters[refers]; is != nil {
-		n.kind, n.text, n.entries = is.kind, is.text, nil
-		is.used = true
+	if defaultValue := parameters[name]; defaultValue != nil {
+		n.kind, n.text, n.entries = defaultValue.kind, defaultValue.text, nil
+		defaultValue.used = true
 	}
 	for _, e := range n.entries {
-		e.value.fillIn(parameters)
+		e.value.substituteParameters(parameters)
 	}
 	for _, item := range n.items {
-		item.fillIn(parameters)
+		item.substituteParameters(parameters)
 	}
 }
 
-// scalesByOther reports whether a policy follows what is known and not modelled, such as memory.
-func (n *node) scalesByOther() bool {
-	predefined := n.awsTarget().get("PredefinedMetricSpecification")
+// usesUnmodelledMetric reports whether an AWS policy tracks a metric that is known but not
+// modelled, such as memory.
+func (n *node) usesUnmodelledMetric() bool {
+	predefined := n.targetTrackingConfig().get("PredefinedMetricSpecification")
 	if predefined == nil || predefined.get("PredefinedMetricType") == nil {
 		return false
 	}
-	s, known := signalCalled(predefined.get("PredefinedMetricType").text)
-	return known && s.is == ""
+	s, known := lookupMonitoringMetric(predefined.get("PredefinedMetricType").text)
+	return known && s.measures == ""
 }
 
-// terraform reads what Terraform's language has of blocks and plain values, in the form that
-// CloudFormation has; expressions stay text.
-func terraform(text string) *node {
+// parseTerraform converts the blocks and literal values of a Terraform file into a tree with
+// CloudFormation's structure. Expressions are kept as text.
+func parseTerraform(text string) *node {
 	var (
-		opens   = regexp.MustCompile(`^"?(\w+)"?((?:\s+"[^"]*")*)\s*=?\s*\{$`)
-		within  = regexp.MustCompile(`^(\w+)\s*\{\s*(\w+)\s*=\s*(.*?)\s*\}$`)
-		assigns = regexp.MustCompile(`^"?(\w+)"?\s*=\s*(.*?),?$`)
+		blockStart  = regexp.MustCompile(`^"?(\w+)"?((?:\s+"[^"]*")*)\s*=?\s*\{$`)
+		inlineBlock = regexp.MustCompile(`^(\w+)\s*\{\s*(\w+)\s*=\s*(.*?)\s*\}$`)
+		assignment  = regexp.MustCompile(`^"?(\w+)"?\s*=\s*(.*?),?$`)
 	)
-	root := &node{kind: mapNode, at: place{line: 1, column: 1}}
-	open := []*node{root}
+	root := &node{kind: mapNode, pos: position{line: 1, column: 1}}
+	stack := []*node{root}
 	for i, line := range strings.Split(text, "\n") {
 		plain := strings.TrimSpace(regexp.MustCompile(`\s(#|//).*$`).ReplaceAllString(" "+line, ""))
-		at := place{line: i + 1, column: 1 + len(line) - len(strings.TrimLeft(line, " \t"))}
-		last := open[len(open)-1]
-		scalar := func(text string) *node { return &node{kind: scalarNode, at: at, text: strings.Trim(text, `"`)} }
-		if m := within.FindStringSubmatch(plain); m != nil {
-			last.block(pascal(m[1]), at).entries = []entry{{pascal(m[2]), at, scalar(m[3])}}
-		} else if m := opens.FindStringSubmatch(plain); m != nil {
+		pos := position{line: i + 1, column: 1 + len(line) - len(strings.TrimLeft(line, " \t"))}
+		last := stack[len(stack)-1]
+		scalar := func(text string) *node { return &node{kind: scalarNode, pos: pos, text: strings.Trim(text, `"`)} }
+		if m := inlineBlock.FindStringSubmatch(plain); m != nil {
+			last.addMap(toPascalCase(m[1]), pos).entries = []mapEntry{{toPascalCase(m[2]), pos, scalar(m[3])}}
+		} else if m := blockStart.FindStringSubmatch(plain); m != nil {
 			if last == root {
-				open = append(open, root.topLevel(m[1], strings.Fields(strings.ReplaceAll(m[2], `"`, " ")), at))
+				stack = append(stack, root.addTerraformBlock(m[1], strings.Fields(strings.ReplaceAll(m[2], `"`, " ")), pos))
 				continue
 			}
-			open = append(open, last.block(pascal(m[1]), at))
-		} else if strings.HasPrefix(plain, "}") && len(open) > 1 {
-			open = open[:len(open)-1]
-		} else if m := assigns.FindStringSubmatch(plain); m != nil && !strings.ContainsAny(m[2][:min(1, len(m[2]))], "[{<") {
-			last.entries = append(last.entries, entry{pascal(m[1]), at, scalar(m[2])})
+			stack = append(stack, last.addMap(toPascalCase(m[1]), pos))
+		} else if strings.HasPrefix(plain, "}") && len(stack) > 1 {
+			stack = stack[:len(stack)-1]
+		} else if m := assignment.FindStringSubmatch(plain); m != nil && !strings.ContainsAny(m[2][:min(1, len(m[2]))], "[{<") {
+			last.entries = append(last.entries, mapEntry{toPascalCase(m[1]), pos, scalar(m[2])})
 		}
 	}
 	return root
 }
 
-// topLevel adds a resource or a variable of Terraform as CloudFormation has them.
-func (n *node) topLevel(kind string, labels []string, at place) *node {
+// addTerraformBlock adds a Terraform resource or variable under CloudFormation's Resources or
+// Parameters, and returns its map.
+func (n *node) addTerraformBlock(kind string, labels []string, pos position) *node {
 	name := strings.Join(labels, ".")
 	if kind == "variable" {
-		return n.section("Parameters", at).block("var."+name, at)
+		return n.getOrAddMap("Parameters", pos).addMap("var."+name, pos)
 	}
-	return n.section("Resources", at).block(name, at).block("Properties", at)
+	return n.getOrAddMap("Resources", pos).addMap(name, pos).addMap("Properties", pos)
 }
 
-// section is the map under a key, which is made where there is none.
-func (n *node) section(key string, at place) *node {
-	if had := n.get(key); had != nil {
-		return had
+// getOrAddMap returns the map under key, creating it if necessary.
+func (n *node) getOrAddMap(key string, pos position) *node {
+	if existing := n.get(key); existing != nil {
+		return existing
 	}
-	return n.block(key, at)
+	return n.addMap(key, pos)
 }
 
-// block adds a map under a key; of several with one key it makes a list.
-func (n *node) block(key string, at place) *node {
-	one := &node{kind: mapNode, at: at}
+// addMap adds an empty map under key and returns it. Repeated keys become a list of maps.
+func (n *node) addMap(key string, pos position) *node {
+	child := &node{kind: mapNode, pos: pos}
 	for i := range n.entries {
 		if e := &n.entries[i]; e.key == key {
 			if e.value.kind != listNode {
-				e.value = &node{kind: listNode, at: e.at, items: []*node{e.value}}
+				e.value = &node{kind: listNode, pos: e.pos, items: []*node{e.value}}
 			}
-			e.value.items = append(e.value.items, one)
-			return one
+			e.value.items = append(e.value.items, child)
+			return child
 		}
 	}
-	n.entries = append(n.entries, entry{key, at, one})
-	return one
+	n.entries = append(n.entries, mapEntry{key, pos, child})
+	return child
 }
 
-// pascal writes target_value as TargetValue.
-func pascal(snake string) string {
-	name := camel(snake)
+// toPascalCase converts target_value to TargetValue.
+func toPascalCase(snake string) string {
+	name := toCamelCase(snake)
 	return strings.ToUpper(name[:1]) + name[1:]
 }

@@ -9,23 +9,23 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// about fills lists beyond 1 MiB with a thousand topics.
-func about() string { return strings.Repeat("about ", 200) }
+// paddingText returns enough text to make a list of a thousand topics larger than 1 MiB.
+func paddingText() string { return strings.Repeat("about ", 200) }
 
-// topicList is a list of topics as kubectl prints it.
-func topicList(n int) string {
+// kubectlTopicList returns a list of n KafkaTopic resources as kubectl prints it.
+func kubectlTopicList(n int) string {
 	var list strings.Builder
 	list.WriteString("apiVersion: v1\nitems:\n")
 	for i := range n {
 		fmt.Fprintf(&list, "- apiVersion: kafka.strimzi.io/v1\n  kind: KafkaTopic\n  metadata:\n    labels:\n      strimzi.io/cluster: shop\n    name: events-%d\n    annotations: %s\n"+
-			"  spec:\n    partitions: 3\n    replicas: 3\n  status:\n    conditions:\n    - status: \"True\"\n", i, about())
+			"  spec:\n    partitions: 3\n    replicas: 3\n  status:\n    conditions:\n    - status: \"True\"\n", i, paddingText())
 	}
 	return list.String() + "kind: List\nmetadata:\n  resourceVersion: \"\"\n"
 }
 
-// TestManifestsOfAnySize: a list of more than a scenario may have is read entry by entry, in YAML and in JSON.
-func TestManifestsOfAnySize(t *testing.T) {
-	effort.Slow(t)
+// A YAML or JSON list that exceeds the size limit of a scenario is parsed item by item.
+func TestImportsManifestListsAboveSizeLimit(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	const n = 1_100
 	type meta struct {
@@ -42,15 +42,15 @@ func TestManifestsOfAnySize(t *testing.T) {
 		Items []topic `json:"items"`
 	}{Kind: "List"}
 	for i := range n {
-		list.Items = append(list.Items, topic{"KafkaTopic", meta{fmt.Sprint("events-", i), about()}, map[string]int{"partitions": 3, "replicas": 3}})
+		list.Items = append(list.Items, topic{"KafkaTopic", meta{fmt.Sprint("events-", i), paddingText()}, map[string]int{"partitions": 3, "replicas": 3}})
 	}
 	inJSON, err := json.MarshalIndent(list, "", "\t")
 	if err != nil {
 		t.Fatal(err)
 	}
-	source := strings.Replace(small, "topics:\n", "topics:\n  - {from: x}\n", 1)
-	for name, file := range map[string]string{"YAML": topicList(n), "JSON": string(inJSON)} {
-		s, problems := withFiles(source, map[string]string{"x": file})
+	source := strings.Replace(smallScenario, "topics:\n", "topics:\n  - {from: x}\n", 1)
+	for name, file := range map[string]string{"YAML": kubectlTopicList(n), "JSON": string(inJSON)} {
+		s, problems := parseWithFiles(source, map[string]string{"x": file})
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", name, problems[0])
 		} else if last := s.Topics[n-1]; last.Name != "events-1099" || last.Partitions != 3 {
@@ -59,11 +59,12 @@ func TestManifestsOfAnySize(t *testing.T) {
 	}
 }
 
-// TestPlacesInManifests: a mistake is told with its line and column in the file, in whichever part of it.
-func TestPlacesInManifests(t *testing.T) {
+// An error is reported with its line and column in the file, whichever document or list item
+// contains it.
+func TestManifestErrorsHaveFilePositions(t *testing.T) {
 	t.Parallel()
-	source := strings.Replace(small, "topics:\n", "topics:\n  - {from: x}\n", 1)
-	yaml := strings.Replace(topicList(3), "events-2\n    annotations: "+about()+"\n  spec:\n    partitions: 3", "events-2\n  spec:\n    partitions: many", 1)
+	source := strings.Replace(smallScenario, "topics:\n", "topics:\n  - {from: x}\n", 1)
+	yaml := strings.Replace(kubectlTopicList(3), "events-2\n    annotations: "+paddingText()+"\n  spec:\n    partitions: 3", "events-2\n  spec:\n    partitions: many", 1)
 	for file, want := range map[string]string{
 		yaml:                   "x:36:17: partitions:",
 		"# ours\n---\n" + yaml: "x:38:17: partitions:",
@@ -71,7 +72,7 @@ func TestPlacesInManifests(t *testing.T) {
 		"{\"items\": [{\"kind\": \"A\"},\n\t{\"kind\": \"KafkaTopic\",\n\t\t\"spec\": {\"partitions\": \"many\"}}]}":      "x:3:26: partitions:",
 		"items:\n- kind: KafkaUser\n- kind: KafkaTopic\n  spec: [\n":                                                      "x:4:9: this is not YAML",
 	} {
-		_, problems := withFiles(source, map[string]string{"x": file})
+		_, problems := parseWithFiles(source, map[string]string{"x": file})
 		if text := RenderProblems(nil, problems); !strings.Contains(text, want) {
 			t.Errorf("%q:\n%swant %s", file, text, want)
 		}

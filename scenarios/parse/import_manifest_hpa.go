@@ -8,22 +8,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// podAutoscaler translates a HorizontalPodAutoscaler (autoscaling/v2, v2beta2, v2beta1 or v1).
-func (r *reader) podAutoscaler(m *manifest, n *node) {
-	m.say("kind", "hpa", n.at)
+// translateHPA translates a HorizontalPodAutoscaler (autoscaling/v2, v2beta2, v2beta1 or v1).
+func (r *parser) translateHPA(m *manifestImport, n *node) {
+	m.setText("kind", "hpa", n.pos)
 	spec := n.get("spec")
 	if spec == nil || spec.kind != mapNode {
-		r.problem(n.at, "the HorizontalPodAutoscaler has no spec")
+		r.errorf(n.pos, "the HorizontalPodAutoscaler has no spec")
 		return
 	}
-	var all []podMetric
-	var share *node // of v1
-	m.each(spec, "spec.", map[string]part{
-		"scaleTargetRef": nil, "minReplicas": m.as("min"), "maxReplicas": m.as("max"), "behavior": m.as("behavior"),
-		"targetCPUUtilizationPercentage": func(n *node) { share = n },
+	var all []hpaMetric
+	var cpuPercent *node // only in autoscaling/v1
+	m.handleKeys(spec, "spec.", map[string]keyHandler{
+		"scaleTargetRef": nil, "minReplicas": m.copyAs("min"), "maxReplicas": m.copyAs("max"), "behavior": m.copyAs("behavior"),
+		"targetCPUUtilizationPercentage": func(n *node) { cpuPercent = n },
 		"metrics": func(metrics *node) {
 			for _, metric := range metrics.items {
-				all = append(all, r.podMetric(metric))
+				all = append(all, r.parseHPAMetric(metric))
 			}
 		},
 	})
@@ -31,63 +31,63 @@ func (r *reader) podAutoscaler(m *manifest, n *node) {
 	for _, x := range all {
 		names = append(names, x.name)
 	}
-	m.rename(names)
-	if share != nil || len(all) == 0 || slices.ContainsFunc(all, func(x podMetric) bool { return x.name != nil && x.name.text == "cpu" }) {
-		m.pods(spec.get("scaleTargetRef"))
+	m.selectOverriddenMetric(names)
+	if cpuPercent != nil || len(all) == 0 || slices.ContainsFunc(all, func(x hpaMetric) bool { return x.name != nil && x.name.text == "cpu" }) {
+		m.importPodResources(spec.get("scaleTargetRef"))
 	}
 	for _, x := range all {
 		if x.name != nil && x.target != nil {
-			r.followPods(m, x)
+			r.addHPAMetric(m, x)
 		}
 	}
 	switch {
-	case share != nil:
-		r.cpuShare(m, share.text, share.at)
+	case cpuPercent != nil:
+		r.addCPUUtilizationTarget(m, cpuPercent.text, cpuPercent.pos)
 	case len(all) == 0: // "If not set, the default metric will be set to 80% average CPU utilization" (HorizontalPodAutoscalerSpec)
-		r.cpuShare(m, "80", spec.at)
+		r.addCPUUtilizationTarget(m, "80", spec.pos)
 	}
 }
 
-// podMetric is one of the metrics of a HorizontalPodAutoscaler.
-type podMetric struct {
+// hpaMetric is one metric of a HorizontalPodAutoscaler.
+type hpaMetric struct {
 	kind         string
-	name, target *node // nil where something is missing
-	how          targetType
+	name, target *node // nil if missing from the manifest
+	targetType   hpaTargetType
 }
 
-func (r *reader) podMetric(n *node) podMetric {
+func (r *parser) parseHPAMetric(n *node) hpaMetric {
 	kind := n.get("type")
 	if kind == nil || kind.text == "" {
-		r.problem(n.at, "a metric has no type")
-		return podMetric{}
+		r.errorf(n.pos, "a metric has no type")
+		return hpaMetric{}
 	}
-	x := podMetric{kind: kind.text}
+	x := hpaMetric{kind: kind.text}
 	if source := n.get(strings.ToLower(kind.text[:1]) + kind.text[1:]); source != nil {
 		x.name = source.get("name")
-		if old := source.get("metricName"); old != nil { // v2beta1
+		if old := source.get("metricName"); old != nil { // the field name in autoscaling/v2beta1
 			x.name = old
 		} else if metric := source.get("metric"); metric != nil {
 			x.name = metric.get("name")
 		}
-		x.how, x.target = source.podTarget()
+		x.targetType, x.target = source.hpaMetricTarget()
 	}
 	switch {
 	case !slices.Contains([]string{"Resource", "ContainerResource", "Pods", "Object", "External"}, kind.text):
-		r.problem(kind.at, "type: Kubernetes has no metrics of type %s; write Resource, ContainerResource, Pods, Object or External", kind.noun())
+		r.errorf(kind.pos, "type: Kubernetes has no metrics of type %s; write Resource, ContainerResource, Pods, Object or External", kind.describe())
 	case x.target == nil:
-		r.problem(n.at, "the metric of type %s has no target", kind.text)
+		r.errorf(n.pos, "the metric of type %s has no target", kind.text)
 	case x.name == nil:
-		r.problem(n.at, "the metric of type %s has no name", kind.text)
+		r.errorf(n.pos, "the metric of type %s has no name", kind.text)
 	}
 	return x
 }
 
-// podTarget finds the target of a metric, and of which type it is.
-func (n *node) podTarget() (targetType, *node) {
+// hpaMetricTarget returns the target type and target value of an HPA metric.
+func (n *node) hpaMetricTarget() (hpaTargetType, *node) {
 	for _, k := range []struct {
-		name, old string // of v2beta1
-		is        targetType
-	}{{"averageUtilization", "targetAverageUtilization", utilization}, {"averageValue", "targetAverageValue", averageValue}, {"value", "targetValue", wholeValue}} {
+		name, old string // field names in autoscaling/v2 and v2beta1
+		is        hpaTargetType
+	}{{"averageUtilization", "targetAverageUtilization", targetUtilization}, {"averageValue", "targetAverageValue", targetAverageValue}, {"value", "targetValue", targetValue}} {
 		if target := n.get("target"); target != nil && target.get(k.name) != nil {
 			return k.is, target.get(k.name)
 		}
@@ -98,58 +98,58 @@ func (n *node) podTarget() (targetType, *node) {
 	return 0, nil
 }
 
-// followPods adds one of the metrics.
-func (r *reader) followPods(m *manifest, x podMetric) {
-	s, known := r.recognized(m, x.name)
+// addHPAMetric translates one metric of a HorizontalPodAutoscaler and adds it to m.
+func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
+	s, known := r.identifyMetric(m, x.name)
 	switch {
 	case !known:
-	case x.how == utilization:
-		r.cpuShare(m, x.target.text, x.target.at)
+	case x.targetType == targetUtilization:
+		r.addCPUUtilizationTarget(m, x.target.text, x.target.pos)
 	case x.kind == "Resource" || x.kind == "ContainerResource":
-		r.cpuAmount(m, x.target)
+		r.addCPUCoresTarget(m, x.target)
 	default:
-		by := added // HPAs add up what is external, and prometheus-adapter's rules the rest
+		aggregation := aggregateSum // the HPA sums external metrics, and prometheus-adapter's rules sum the others
 		if x.kind == "External" && strings.HasPrefix(x.name.text, "kafka.") {
-			by = averaged
-			if s.of == ofPartition && m.renamed == nil { // external_metrics.aggregator of its configuration
-				m.notes = append(m.notes, note{x.name.at, quantity.Quote(x.name.text) + " is averaged over the partitions, as Datadog's cluster agent does by itself; if yours adds them up, write metric: lag beside from"})
+			aggregation = aggregateAverage
+			if s.granularity == perPartition && m.overriddenMetric == nil { // see external_metrics.aggregator in Datadog's configuration
+				m.notes = append(m.notes, note{x.name.pos, quantity.Quote(x.name.text) + " is averaged over the partitions, as Datadog's cluster agent does by itself; if yours adds them up, write metric: lag beside from"})
 			}
 		}
 		if x.kind == "Pods" {
-			x.how = ofEachPod
+			x.targetType = targetPerPod
 		}
-		r.follow(m, s, x.name, x.target, by, x.how)
+		r.addMonitoringMetric(m, s, x.name, x.target, aggregation, x.targetType)
 	}
 }
 
-// cpuShare adds cpu with a share of what the pods request.
-func (r *reader) cpuShare(m *manifest, percent string, at place) {
-	m.follows("cpu", percent+" %", "", at, at)
-	if !m.gives("requests") {
-		r.doubts = append(r.doubts, note{at, "cpu: " + percent + " % is a share of the processor that a pod requests, and the file does not say how much that is. " +
+// addCPUUtilizationTarget adds a CPU metric whose target is a percentage of the pod's CPU request.
+func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos position) {
+	m.addMetric("cpu", percent+" %", "", pos, pos)
+	if !m.hasKey("requests") {
+		r.caveats = append(r.caveats, note{pos, "cpu: " + percent + " % is a share of the processor that a pod requests, and the file does not say how much that is. " +
 			"Here it is a share of the time in which a member works. Write requests: 500m, say, beside from, or put the Deployment into the same file"})
 	}
 }
 
-// cpuAmount adds cpu with a number of processors.
-func (r *reader) cpuAmount(m *manifest, target *node) {
-	amount, err := parseQuantity(target.text)
+// addCPUCoresTarget adds a CPU metric whose target is an absolute number of cores.
+func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
+	amount, err := parseKubernetesQuantity(target.text)
 	if err != nil {
-		r.problem(target.at, "the target of cpu: %s %v", quantity.Quote(target.text), err)
+		r.errorf(target.pos, "the target of cpu: %s %v", quantity.Quote(target.text), err)
 		return
 	}
-	requests := 1.0 // so that a share of it is a number of processors
-	if !m.gives("requests") {
-		m.say("requests", "1", target.at)
-	} else if is, err := parseQuantity(m.given("requests").text); err == nil && is > 0 {
-		requests = is
+	requests := 1.0 // with a request of 1 core, utilization equals the number of cores
+	if !m.hasKey("requests") {
+		m.setText("requests", "1", target.pos)
+	} else if parsed, err := parseKubernetesQuantity(m.effectiveValue("requests").text); err == nil && parsed > 0 {
+		requests = parsed
 	}
-	m.follows("cpu", plainNumberOf(100*amount/requests)+" %", "", target.at, target.at)
+	m.addMetric("cpu", formatDecimal(100*amount/requests)+" %", "", target.pos, target.pos)
 }
 
-// parseQuantity reads a number of Kubernetes, such as 100k, 500m or 1Gi
+// parseKubernetesQuantity parses a Kubernetes quantity such as 100k, 500m or 1Gi
 // (k8s.io/apimachinery/pkg/api/resource/quantity.go).
-func parseQuantity(text string) (float64, error) {
+func parseKubernetesQuantity(text string) (float64, error) {
 	factor := 1.0
 	for _, suffix := range []quantity.Unit{
 		{Name: "Ki", Factor: 1 << 10},

@@ -7,188 +7,189 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 )
 
-// scaledObject translates a ScaledObject of KEDA (keda.sh/v1alpha1) with a trigger of type
-// kafka. Most of its keys are keys of the language.
-func (r *reader) scaledObject(m *manifest, n *node) {
-	m.say("kind", "keda", n.at)
+// translateScaledObject translates a KEDA ScaledObject (keda.sh/v1alpha1). Most of its keys are
+// also valid scenario keys.
+func (r *parser) translateScaledObject(m *manifestImport, n *node) {
+	m.setText("kind", "keda", n.pos)
 	spec := n.get("spec")
 	if spec == nil || spec.kind != mapNode {
-		r.problem(n.at, "the ScaledObject has no spec")
+		r.errorf(n.pos, "the ScaledObject has no spec")
 		return
 	}
 	if metadata := n.get("metadata"); metadata != nil {
-		r.paused(metadata.get("annotations"))
+		r.warnAboutKEDAAnnotations(metadata.get("annotations"))
 	}
 	triggers := spec.get("triggers")
-	m.each(spec, "spec.", map[string]part{
+	m.handleKeys(spec, "spec.", map[string]keyHandler{
 		"scaleTargetRef": nil, "triggers": nil,
-		"pollingInterval": m.as("pollingInterval"), "cooldownPeriod": m.as("cooldownPeriod"),
-		"idleReplicaCount": m.as("idleReplicaCount"), "minReplicaCount": m.as("min"), "maxReplicaCount": m.as("max"),
+		"pollingInterval": m.copyAs("pollingInterval"), "cooldownPeriod": m.copyAs("cooldownPeriod"),
+		"idleReplicaCount": m.copyAs("idleReplicaCount"), "minReplicaCount": m.copyAs("min"), "maxReplicaCount": m.copyAs("max"),
 		"advanced": func(advanced *node) {
-			m.each(advanced, "spec.advanced.", map[string]part{
-				"restoreToOriginalReplicaCount": nil, // when the ScaledObject is deleted
+			m.handleKeys(advanced, "spec.advanced.", map[string]keyHandler{
+				"restoreToOriginalReplicaCount": nil, // applies only when the ScaledObject is deleted
 				"scalingModifiers": func(n *node) {
-					r.doubts = append(r.doubts, note{n.at, "a formula over triggers is not modelled: here each of them counts as it is"})
+					r.caveats = append(r.caveats, note{n.pos, "a formula over triggers is not modelled: here each of them counts as it is"})
 				},
 				"horizontalPodAutoscalerConfig": func(config *node) {
-					m.each(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]part{"name": nil, "behavior": m.as("behavior")})
+					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{"name": nil, "behavior": m.copyAs("behavior")})
 				},
 			})
 		},
 	})
 	if triggers != nil {
-		r.triggers(m, triggers.items, spec.get("scaleTargetRef"))
+		r.translateTriggers(m, triggers.items, spec.get("scaleTargetRef"))
 	}
-	if len(m.metrics)+len(m.left) == 0 && !m.reads {
-		r.problem(n.at, "the ScaledObject has no trigger that is modelled: write one of type kafka")
+	if len(m.metrics)+len(m.skippedMetrics) == 0 && !m.hasKafkaTrigger {
+		r.errorf(n.pos, "the ScaledObject has no trigger that is modelled: write one of type kafka")
 	}
 }
 
-// triggers translates what a ScaledObject follows: the lag that KEDA itself reads where it has such a
-// trigger, and what other triggers ask of somebody's monitoring. The HPA takes them all.
-func (r *reader) triggers(m *manifest, all []*node, target *node) {
-	ofKafka := func(t *node) bool {
+// translateTriggers translates the triggers of a ScaledObject: a kafka trigger, for which KEDA
+// reads the lag itself, and triggers that query a monitoring system. The HPA evaluates all of them.
+func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node) {
+	isKafkaTrigger := func(t *node) bool {
 		kind := t.get("type")
 		return kind != nil && (kind.text == "kafka" || kind.text == "apache-kafka")
 	}
-	first := slices.IndexFunc(all, ofKafka)
-	if m.reads = first >= 0; m.reads {
-		m.kafkaTrigger(all[first])
+	first := slices.IndexFunc(all, isKafkaTrigger)
+	if m.hasKafkaTrigger = first >= 0; m.hasKafkaTrigger {
+		m.translateKafkaTrigger(all[first])
 	}
 	for i, t := range all {
 		kind := t.get("type")
 		switch {
 		case i == first:
 		case kind == nil:
-			r.problem(t.at, "a trigger has no type")
-		case ofKafka(t):
-			r.doubts = append(r.doubts, note{t.at, "a second trigger of type kafka is not modelled, and left out: KEDA takes the largest answer of all triggers"})
+			r.errorf(t.pos, "a trigger has no type")
+		case isKafkaTrigger(t):
+			r.caveats = append(r.caveats, note{t.pos, "a second trigger of type kafka is not modelled, and left out: KEDA takes the largest answer of all triggers"})
 		case kind.text == "cpu":
-			m.pods(target)
-			if value := t.metadata("value"); value != nil && t.get("metricType") != nil && t.get("metricType").text == "AverageValue" {
-				r.cpuAmount(m, value)
+			m.importPodResources(target)
+			if value := t.triggerMetadata("value"); value != nil && t.get("metricType") != nil && t.get("metricType").text == "AverageValue" {
+				r.addCPUCoresTarget(m, value)
 			} else if value != nil {
-				r.cpuShare(m, value.text, value.at)
+				r.addCPUUtilizationTarget(m, value.text, value.pos)
 			}
 		default:
-			r.queryTrigger(m, t, kind.text)
+			r.translateQueryTrigger(m, t, kind.text)
 		}
 	}
-	if m.reads || len(m.metrics) == 0 {
+	if m.hasKafkaTrigger || len(m.metrics) == 0 {
 		return
 	}
-	if i := slices.IndexFunc(m.metrics, func(f followed) bool { return f.entries[0].value.text != "cpu" }); i >= 0 {
-		m.metrics[i].own = true
-		m.metrics[i].asTrigger()
+	if i := slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.entries[0].value.text != "cpu" }); i >= 0 {
+		m.metrics[i].definedByScenario = true
+		m.metrics[i].convertToKEDATrigger()
 		return
 	}
-	r.problem(all[0].at, "KEDA with a trigger of type cpu alone is a HorizontalPodAutoscaler; write kind: hpa, metric: cpu and its target, min and max in the place of from")
+	r.errorf(all[0].pos, "KEDA with a trigger of type cpu alone is a HorizontalPodAutoscaler; write kind: hpa, metric: cpu and its target, min and max in the place of from")
 }
 
-// metadata is a value of a trigger.
-func (n *node) metadata(key string) *node {
+// triggerMetadata returns the value of a key in a trigger's metadata, or nil.
+func (n *node) triggerMetadata(key string) *node {
 	if metadata := n.get("metadata"); metadata != nil {
 		return metadata.get(key)
 	}
 	return nil
 }
 
-// queryTrigger translates a trigger that asks somebody's monitoring (prometheus_scaler.go,
-// aws_cloudwatch_scaler.go, datadog_scaler.go).
-func (r *reader) queryTrigger(m *manifest, t *node, kind string) {
+// translateQueryTrigger translates a KEDA trigger that queries a monitoring system
+// (prometheus_scaler.go, aws_cloudwatch_scaler.go, datadog_scaler.go).
+func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) {
 	keys, known := map[string]struct{ query, threshold, activation string }{
 		"prometheus":     {"query", "threshold", "activationThreshold"},
 		"aws-cloudwatch": {"metricName", "targetMetricValue", "activationTargetMetricValue"},
 		"datadog":        {"query", "queryValue", "activationQueryValue"},
 	}[kind]
 	if !known {
-		m.left = append(m.left, note{t.at, "the trigger of type " + kind + " is not modelled; one of type kafka is"})
+		m.skippedMetrics = append(m.skippedMetrics, note{t.pos, "the trigger of type " + kind + " is not modelled; one of type kafka is"})
 		return
 	}
-	query, threshold := t.metadata(keys.query), t.metadata(keys.threshold)
+	query, threshold := t.triggerMetadata(keys.query), t.triggerMetadata(keys.threshold)
 	if query == nil || threshold == nil {
-		m.left = append(m.left, note{t.at, "the trigger of type " + kind + " has no " + keys.query + " with a " + keys.threshold})
+		m.skippedMetrics = append(m.skippedMetrics, note{t.pos, "the trigger of type " + kind + " has no " + keys.query + " with a " + keys.threshold})
 		return
 	}
 	name := *query
-	by := added
-	if is, series, understood := queried(query.text); understood {
-		name.text, by = is, series
+	aggregation := aggregateSum
+	if metricName, queryAggregation, understood := parseMetricQuery(query.text); understood {
+		name.text, aggregation = metricName, queryAggregation
 	}
-	if m.own.get("metric") != nil && m.renamed == nil && !m.reads {
-		m.renamed = &name
+	if m.scenarioNode.get("metric") != nil && m.overriddenMetric == nil && !m.hasKafkaTrigger {
+		m.overriddenMetric = &name
 	}
-	if _, found := signalCalled(name.text); !found && m.renamed != &name {
-		keda, _ := autoscale.Find("keda")
-		m.left = append(m.left, note{query.at, "this query asks for no metric that is known here; say what it measures in the scenario, beside from, as in metric: total_lag (one of " + strings.Join(keda.Metrics, ", ") + ")"})
+	if _, found := lookupMonitoringMetric(name.text); !found && m.overriddenMetric != &name {
+		keda, _ := autoscale.FindKind("keda")
+		m.skippedMetrics = append(m.skippedMetrics, note{query.pos, "this query asks for no metric that is known here; say what it measures in the scenario, beside from, as in metric: total_lag (one of " + strings.Join(keda.Metrics, ", ") + ")"})
 		return
 	}
-	s, found := r.recognized(m, &name)
+	s, found := r.identifyMetric(m, &name)
 	if !found {
 		return
 	}
-	how := averageValue
+	valueType := targetAverageValue
 	if kind := t.get("metricType"); kind != nil && kind.text == "Value" {
-		how = wholeValue
+		valueType = targetValue
 	}
-	if r.follow(m, s, &name, threshold, by, how); len(m.metrics) == 0 {
+	if r.addMonitoringMetric(m, s, &name, threshold, aggregation, valueType); len(m.metrics) == 0 {
 		return
 	}
-	if activation := t.metadata(keys.activation); activation != nil && !m.reads {
+	if activation := t.triggerMetadata(keys.activation); activation != nil && !m.hasKafkaTrigger {
 		unit := strings.TrimLeft(m.metrics[len(m.metrics)-1].entries[1].value.text, "0123456789.")
-		m.say("activationLagThreshold", activation.text+unit, activation.at)
+		m.setText("activationLagThreshold", activation.text+unit, activation.pos)
 	}
 }
 
-// asTrigger makes the first metric of an HPA the trigger of a ScaledObject without one of Kafka.
-func (f *followed) asTrigger() {
+// convertToKEDATrigger rewrites an HPA metric as the main trigger of a ScaledObject that has no
+// kafka trigger.
+func (f *importedMetric) convertToKEDATrigger() {
 	for i := range f.entries {
 		switch e := &f.entries[i]; e.key {
 		case "metric":
-			if e.value.text == "lag" { // as exporters see it, and not cut at the partitions
+			if e.value.text == "lag" { // lag from an exporter is not capped by the partition count
 				e.value.text = "total_lag"
 			}
 		case "target":
 			e.key = "lag_threshold"
 		}
 	}
-	if f.how == wholeValue && len(f.entries) == 2 { // which KEDA wants to be told
-		at := f.entries[0].at
-		f.entries = append(f.entries, entry{"metric_type", at, &node{kind: scalarNode, at: at, text: "value"}})
+	if f.targetType == targetValue && len(f.entries) == 2 { // KEDA needs the metric type Value to be explicit
+		at := f.entries[0].pos
+		f.entries = append(f.entries, mapEntry{"metric_type", at, &node{kind: scalarNode, pos: at, text: "value"}})
 	}
 }
 
-func (m *manifest) kafkaTrigger(t *node) {
-	m.each(t, "the trigger's ", map[string]part{
+func (m *manifestImport) translateKafkaTrigger(t *node) {
+	m.handleKeys(t, "the trigger's ", map[string]keyHandler{
 		"type": nil, "name": nil, "authenticationRef": nil,
-		"metricType": m.as("metricType"), "useCachedMetrics": m.as("useCachedMetrics"),
+		"metricType": m.copyAs("metricType"), "useCachedMetrics": m.copyAs("useCachedMetrics"),
 		"metadata": func(metadata *node) {
-			parts := map[string]part{"topic": func(n *node) { m.topic = n.text }}
-			for _, own := range []string{
+			handlers := map[string]keyHandler{"topic": func(n *node) { m.topic = n.text }}
+			for _, key := range []string{
 				"lagThreshold", "activationLagThreshold", "offsetResetPolicy", "allowIdleConsumers", "scaleToZeroOnInvalidOffset",
 				"excludePersistentLag", "limitToPartitionsWithLag", "ensureEvenDistributionOfPartitions",
 			} {
-				parts[own] = m.as(own)
+				handlers[key] = m.copyAs(key)
 			}
 			for _, connection := range []string{
 				"bootstrapServers", "bootstrapServersFromEnv", "consumerGroup", "consumerGroupFromEnv", "topicFromEnv", "version",
 				"sasl", "tls", "saslTokenProvider", "awsRegion", "unsafeSsl",
 			} {
-				parts[connection] = nil
+				handlers[connection] = nil
 			}
-			m.each(metadata, "the trigger's ", parts)
+			m.handleKeys(metadata, "the trigger's ", handlers)
 		},
 	})
 }
 
-// paused tells of the annotations that stop KEDA.
-func (r *reader) paused(annotations *node) {
+// warnAboutKEDAAnnotations warns that the annotations that pause KEDA are not modelled.
+func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
 	if annotations == nil {
 		return
 	}
 	for _, e := range annotations.entries {
 		if name, keda := strings.CutPrefix(e.key, "autoscaling.keda.sh/"); keda && e.value.text != "false" {
-			r.doubts = append(r.doubts, note{e.at, "the annotation " + name + " is not modelled: the group is scaled all the same"})
+			r.caveats = append(r.caveats, note{e.pos, "the annotation " + name + " is not modelled: the group is scaled all the same"})
 		}
 	}
 }

@@ -10,143 +10,145 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// followed is a metric of a manifest in the language's keys.
-type followed struct {
-	entries []entry
-	own     bool // the scenario says beside from what it is
-	how     targetType
+// importedMetric is a metric of a manifest, translated into scenario keys.
+type importedMetric struct {
+	entries           []mapEntry
+	definedByScenario bool // the scenario's metric: key defines what this metric measures
+	targetType        hpaTargetType
 }
 
-// gathered is what becomes of the values that a metric has for several partitions.
-type gathered uint8
+// partitionAggregation specifies how per-partition values of a metric are combined.
+type partitionAggregation uint8
 
 const (
-	added gathered = iota + 1
-	averaged
-	greatest
+	aggregateSum partitionAggregation = iota + 1
+	aggregateAverage
+	aggregateMax
 )
 
-// targetType is how a HorizontalPodAutoscaler takes a metric's value.
-type targetType uint8
+// hpaTargetType specifies how a HorizontalPodAutoscaler compares a metric with its target.
+type hpaTargetType uint8
 
 const (
-	utilization  targetType = iota + 1
-	averageValue            // divided among the members
-	wholeValue              // against the target as it is
-	ofEachPod               // each member has one of its own, and they are averaged
+	targetUtilization  hpaTargetType = iota + 1
+	targetAverageValue               // the value is divided by the number of members
+	targetValue                      // the value is compared with the target directly
+	targetPerPod                     // each member has its own value, and the values are averaged
 )
 
-// measured is the metric of the language that comes of a signal's values.
-func (s signal) measured(by gathered) string {
+// scenarioMetric returns the autoscaler metric that results from aggregating this monitoring metric
+// over partitions.
+func (s monitoringMetric) scenarioMetric(aggregation partitionAggregation) string {
 	switch {
-	case s.is != "lag" || s.of == ofMember:
-		return s.is
-	case s.of == ofWorst || s.of == ofPartition && by == greatest:
+	case s.measures != "lag" || s.granularity == perMember:
+		return s.measures
+	case s.granularity == worstPartition || s.granularity == perPartition && aggregation == aggregateMax:
 		return "max_lag"
-	case s.of == ofPartition && by == averaged:
+	case s.granularity == perPartition && aggregation == aggregateAverage:
 		return "average_lag"
 	}
 	return "total_lag"
 }
 
-// recognized finds what a metric measures: by its name, or as the scenario says it beside from.
-func (r *reader) recognized(m *manifest, name *node) (s signal, known bool) {
-	s, known = signalCalled(name.text)
-	if name == m.renamed {
-		guess, _ := byItsWords(name.text)
-		return signal{name: name.text, is: m.own.get("metric").text, unit: cmp.Or(s.unit, guess.unit), of: ofMember}, true
+// identifyMetric determines what a metric measures, from its name or from the scenario's metric:
+// key.
+func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetric, known bool) {
+	s, known = lookupMonitoringMetric(name.text)
+	if name == m.overriddenMetric {
+		guess, _ := guessMetricFromName(name.text)
+		return monitoringMetric{name: name.text, measures: m.scenarioNode.get("metric").text, unit: cmp.Or(s.unit, guess.unit), granularity: perMember}, true
 	}
-	if known && s.is == "" {
-		m.left = append(m.left, note{name.at, quantity.Quote(name.text) + " is not modelled"})
+	if known && s.measures == "" {
+		m.skippedMetrics = append(m.skippedMetrics, note{name.pos, quantity.Quote(name.text) + " is not modelled"})
 		return s, false
 	}
 	if known {
 		return s, true
 	}
-	guess, ran := byItsWords(name.text)
-	if !ran {
-		m.left = append(m.left, note{name.at, quantity.Quote(name.text) + " is no metric that is known here; say what it measures in the scenario, beside from, as in metric: lag (one of " + strings.Join(autoscale.SignalNames(), ", ") + ")"})
+	guess, guessed := guessMetricFromName(name.text)
+	if !guessed {
+		m.skippedMetrics = append(m.skippedMetrics, note{name.pos, quantity.Quote(name.text) + " is no metric that is known here; say what it measures in the scenario, beside from, as in metric: lag (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		return s, false
 	}
-	for _, is := range autoscale.Signals() {
-		if is.Name == guess.is {
-			r.doubts = append(r.doubts, note{name.at, quantity.Quote(name.text) + " is no metric that is known here, and taken for " + is.Doc +
-				". Write what it is beside from, as in metric: " + is.Name + " (one of " + strings.Join(autoscale.SignalNames(), ", ") + ")"})
+	for _, candidate := range autoscale.SupportedMetrics() {
+		if candidate.Name == guess.measures {
+			r.caveats = append(r.caveats, note{name.pos, quantity.Quote(name.text) + " is no metric that is known here, and taken for " + candidate.Doc +
+				". Write what it is beside from, as in metric: " + candidate.Name + " (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		}
 	}
 	return guess, true
 }
 
-// follow adds what a manifest follows by a name, and its target.
-func (r *reader) follow(m *manifest, s signal, name, target *node, by gathered, how targetType) {
-	amount, err := parseQuantity(target.text)
+// addMonitoringMetric translates a monitoring metric and its target, and adds them to m.
+func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name, target *node, aggregation partitionAggregation, valueType hpaTargetType) {
+	amount, err := parseKubernetesQuantity(target.text)
 	if err != nil {
-		r.problem(target.at, "the target of %s: %s %v", name.text, quantity.Quote(target.text), err)
+		r.errorf(target.pos, "the target of %s: %s %v", name.text, quantity.Quote(target.text), err)
 		return
 	}
-	metric, text := s.measured(by), plainNumberOf(amount)
+	metric, text := s.scenarioMetric(aggregation), formatDecimal(amount)
 	switch metric {
 	case "lag_time":
 		text += " " + cmp.Or(s.unit, "s")
-		if s.of == ofPartition && by != greatest {
-			r.doubts = append(r.doubts, note{name.at, quantity.Quote(name.text) + " has a time for each partition, and what is added up or averaged is none. " +
+		if s.granularity == perPartition && aggregation != aggregateMax {
+			r.caveats = append(r.caveats, note{name.pos, quantity.Quote(name.text) + " has a time for each partition, and what is added up or averaged is none. " +
 				"Here it is the time of the partition that is furthest behind, which other metrics tell, such as kafka_consumergroup_group_max_lag_seconds"})
 		}
 	case "records_per_second":
 		text += "/s"
 	case "total_lag":
-		if strings.HasSuffix(squashed(name.text), "lagmax") && by == added && !m.gives("metric") {
-			m.notes = append(m.notes, note{name.at, quantity.Quote(name.text) + " is taken for the lag of all partitions, as prometheus-adapter's own rules add them up; if yours takes the largest, write metric: max_lag beside from"})
+		if strings.HasSuffix(normalizeMetricName(name.text), "lagmax") && aggregation == aggregateSum && !m.hasKey("metric") {
+			m.notes = append(m.notes, note{name.pos, quantity.Quote(name.text) + " is taken for the lag of all partitions, as prometheus-adapter's own rules add them up; if yours takes the largest, write metric: max_lag beside from"})
 		}
 	}
-	if metric == "total_lag" && how != 0 {
-		metric = "lag" // which is the group's for a HorizontalPodAutoscaler
+	if metric == "total_lag" && valueType != 0 {
+		metric = "lag" // for a HorizontalPodAutoscaler, lag means the group's total lag
 	}
 	kind := ""
 	switch shared := slices.Contains([]string{"lag", "records_per_second"}, metric); {
-	case how == wholeValue && shared:
+	case valueType == targetValue && shared:
 		kind = "value"
-	case how == averageValue && !shared:
+	case valueType == targetAverageValue && !shared:
 		kind = "average_value"
 	}
-	m.follows(metric, text, kind, name.at, target.at)
+	m.addMetric(metric, text, kind, name.pos, target.pos)
 	last := &m.metrics[len(m.metrics)-1]
-	last.own, last.how = name == m.renamed, how
+	last.definedByScenario, last.targetType = name == m.overriddenMetric, valueType
 }
 
-// follows adds a metric in the language's own words.
-func (m *manifest) follows(metric, target, kind string, name, at place) {
-	one := manifest{}
-	one.say("metric", metric, name)
-	one.say("target", target, at)
+// addMetric adds a metric, given by the values of its scenario keys.
+func (m *manifestImport) addMetric(metric, target, kind string, namePos, targetPos position) {
+	keys := manifestImport{}
+	keys.setText("metric", metric, namePos)
+	keys.setText("target", target, targetPos)
 	if kind != "" {
-		one.say("metric_type", kind, at)
+		keys.setText("metric_type", kind, targetPos)
 	}
-	m.metrics = append(m.metrics, followed{entries: one.entries})
+	m.metrics = append(m.metrics, importedMetric{entries: keys.entries})
 }
 
-// settle makes keys of the metrics: one is the autoscaler's own, the others stand beside it. What is
-// left out is a problem if nothing else is followed.
-func (r *reader) settle(m *manifest) {
-	for _, n := range m.left {
-		if len(m.metrics) == 0 && !m.reads {
-			r.problem(n.at, "%s", n.text)
+// emitMetricKeys turns the collected metrics into scenario keys: one main metric, and the others
+// under also:. A skipped metric is an error if no other metric remains, and otherwise a warning.
+func (r *parser) emitMetricKeys(m *manifestImport) {
+	for _, n := range m.skippedMetrics {
+		if len(m.metrics) == 0 && !m.hasKafkaTrigger {
+			r.errorf(n.pos, "%s", n.text)
 			continue
 		}
-		r.doubts = append(r.doubts, note{n.at, n.text + ". It is left out here, and an HPA takes the largest answer of all metrics"})
+		r.caveats = append(r.caveats, note{n.pos, n.text + ". It is left out here, and an HPA takes the largest answer of all metrics"})
 	}
 	if len(m.metrics) == 0 {
 		return
 	}
 	first := -1
-	if !m.reads {
-		first = max(0, slices.IndexFunc(m.metrics, func(f followed) bool { return f.own }))
+	if !m.hasKafkaTrigger {
+		first = max(0, slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.definedByScenario }))
 		m.entries = append(m.entries, m.metrics[first].entries...)
 	}
-	also := &node{kind: listNode, at: m.metrics[0].entries[0].at}
+	also := &node{kind: listNode, pos: m.metrics[0].entries[0].pos}
 	for i, f := range m.metrics {
 		if i != first {
-			also.items = append(also.items, &node{kind: mapNode, at: f.entries[0].at, entries: f.entries})
+			also.items = append(also.items, &node{kind: mapNode, pos: f.entries[0].pos, entries: f.entries})
 		}
 	}
 	if len(also.items) > 0 {
@@ -154,33 +156,34 @@ func (r *reader) settle(m *manifest) {
 	}
 }
 
-// given is the value of a key of the language that the scenario has, or else the file; nil without.
-func (m *manifest) given(key string) *node {
-	if own := m.own.get(key); own != nil {
+// effectiveValue returns the value of a key from the scenario or else from the manifest, or nil if
+// neither has it.
+func (m *manifestImport) effectiveValue(key string) *node {
+	if own := m.scenarioNode.get(key); own != nil {
 		return own
 	}
 	return (&node{entries: m.entries}).get(key)
 }
 
-func (m *manifest) gives(key string) bool { return m.given(key) != nil }
+func (m *manifestImport) hasKey(key string) bool { return m.effectiveValue(key) != nil }
 
-// rename finds which of several metrics the scenario means by metric: beside from. The first that is
-// not known is, or else the first that is not cpu.
-func (m *manifest) rename(names []*node) {
-	if m.own.get("metric") == nil {
+// selectOverriddenMetric chooses which metric of the manifest the scenario's metric: key refers to:
+// the first unknown one, or else the first modelled one other than cpu.
+func (m *manifestImport) selectOverriddenMetric(names []*node) {
+	if m.scenarioNode.get("metric") == nil {
 		return
 	}
-	for _, other := range []func(s signal, known bool) bool{
-		func(_ signal, known bool) bool { return !known },
-		func(s signal, _ bool) bool { return s.is != "cpu" && s.is != "" },
+	for _, isCandidate := range []func(s monitoringMetric, known bool) bool{
+		func(_ monitoringMetric, known bool) bool { return !known },
+		func(s monitoringMetric, _ bool) bool { return s.measures != "cpu" && s.measures != "" },
 	} {
 		for _, name := range names {
-			if name != nil && m.renamed == nil && other(signalCalled(name.text)) {
-				m.renamed = name
+			if name != nil && m.overriddenMetric == nil && isCandidate(lookupMonitoringMetric(name.text)) {
+				m.overriddenMetric = name
 			}
 		}
 	}
 }
 
-// plainNumberOf writes a number as a scenario has it.
-func plainNumberOf(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
+// formatDecimal formats v without an exponent, as a scenario file would contain it.
+func formatDecimal(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }

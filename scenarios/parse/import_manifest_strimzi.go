@@ -9,96 +9,98 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A cluster and its topics may be what an operator runs already: Kafka, KafkaNodePool and
-// KafkaTopic of Strimzi (kafka.strimzi.io, v1beta2 and v1). As with autoscalers, what they say is
-// turned into the language's own keys, and keys beside from: come first.
+// A cluster and its topics can be imported from Strimzi's Kafka, KafkaNodePool and KafkaTopic
+// resources (kafka.strimzi.io, v1beta2 and v1). The manifests are translated into scenario keys.
+// Keys next to from: take precedence.
 
-// clusterFrom adds to a cluster what the manifest says that it names. Of several Kafkas in a file
-// it is the one that is called as the cluster.
-func (r *reader) clusterFrom(cluster *node, name string) {
+// importStrimziCluster merges the manifest that a cluster's from: key refers to into the cluster.
+// If the file has several Kafka resources, it uses the one with the cluster's name.
+func (r *parser) importStrimziCluster(cluster *node, name string) {
 	from := cluster.get("from")
 	if from == nil {
 		return
 	}
-	found, ok := r.strimzi(from, "Kafka", "KafkaNodePool")
+	found, ok := r.loadStrimziResources(from, "Kafka", "KafkaNodePool")
 	if !ok {
 		return
 	}
-	kafka, others := ofKafka(found, name)
-	if others != nil {
-		r.problem(others.at, "from: the file has a second Kafka, and a cluster is one; save each in a file of its own, or name the clusters as it does: clusters: {%s: {from: …}}", others.named())
-		r.lacking = true
+	kafka, duplicate := selectKafkaResource(found, name)
+	if duplicate != nil {
+		r.errorf(duplicate.pos, "from: the file has a second Kafka, and a cluster is one; save each in a file of its own, or name the clusters as it does: clusters: {%s: {from: …}}", duplicate.resourceName())
+		r.importFailed = true
 		return
 	}
-	m := &manifest{own: cluster}
+	m := &manifestImport{scenarioNode: cluster}
 	switch {
 	case kafka != nil:
-		m.kafka(kafka)
+		m.translateKafkaResource(kafka)
 	case cluster.get("kafka") == nil && cluster.get("config") == nil:
-		m.notes = append(m.notes, note{found[0].at, "there is no Kafka beside these node pools, so the cluster has the newest version with Kafka's own defaults"})
+		m.notes = append(m.notes, note{found[0].pos, "there is no Kafka beside these node pools, so the cluster has the newest version with Kafka's own defaults"})
 	}
-	pools, of := poolsOf(found, kafka)
-	r.wholeReplicas(append(pools, kafka.below("spec", "kafka")))
-	m.pools(pools, kafka)
+	pools, otherClusters := selectNodePools(found, kafka)
+	r.checkReplicaCounts(append(pools, kafka.getPath("spec", "kafka")))
+	m.translateNodePools(pools, kafka)
 	if r.strimziNames == nil {
 		r.strimziNames = map[string]*scenario.StrimziNames{}
 	}
-	r.strimziNames[name] = strimziNames(kafka, pools)
-	r.without(m, from)
-	merged := cluster.beside(m.entries)
-	if zookeeper := kafka.zookeeper(); zookeeper != nil && zookeeper.kind == scalarNode {
-		servers, _ := strconv.Atoi(zookeeper.text) // one, if it is no number
-		r.withZooKeeper(merged, zookeeper.at, servers)
+	r.strimziNames[name] = readStrimziNames(kafka, pools)
+	r.reportUnmodelledKeys(m, from)
+	merged := cluster.withDefaults(m.entries)
+	if zookeeper := kafka.zooKeeperReplicas(); zookeeper != nil && zookeeper.kind == scalarNode {
+		servers, _ := strconv.Atoi(zookeeper.text) // an invalid number results in one server
+		r.approximateZooKeeper(merged, zookeeper.pos, servers)
 	}
 	switch {
 	case merged.get("brokers") != nil:
-	case len(of) > 0:
-		r.problem(kafka.at, "from: no KafkaNodePool belongs to the Kafka %s by its label strimzi.io/cluster; they are of %s", kafka.named(), strings.Join(of, ", "))
-		r.lacking = true
+	case len(otherClusters) > 0:
+		r.errorf(kafka.pos, "from: no KafkaNodePool belongs to the Kafka %s by its label strimzi.io/cluster; they are of %s", kafka.resourceName(), strings.Join(otherClusters, ", "))
+		r.importFailed = true
 	default:
-		r.problem(from.at, "from: the file does not say how many brokers there are; add its KafkaNodePools, as `kubectl get kafka,kafkanodepools -o yaml` prints them, or write brokers: 3, say, beside from")
-		r.lacking = true
+		r.errorf(from.pos, "from: the file does not say how many brokers there are; add its KafkaNodePools, as `kubectl get kafka,kafkanodepools -o yaml` prints them, or write brokers: 3, say, beside from")
+		r.importFailed = true
 	}
 	*cluster = *merged
 }
 
-// poolsOf are the node pools of a Kafka, and the clusters that others among the manifests belong to.
-func poolsOf(manifests []*node, kafka *node) (own []*node, others []string) {
+// selectNodePools returns the node pools that belong to a Kafka resource, and the cluster names of
+// the remaining pools.
+func selectNodePools(manifests []*node, kafka *node) (pools []*node, others []string) {
 	for _, n := range manifests {
-		of := n.cluster()
+		clusterName := n.strimziClusterLabel()
 		switch {
-		case !n.get("kind").is("KafkaNodePool"):
-		case kafka == nil, of == "", kafka.named() == "", of == kafka.named():
-			own = append(own, n)
-		case !slices.Contains(others, of):
-			others = append(others, of)
+		case !n.get("kind").hasText("KafkaNodePool"):
+		case kafka == nil, clusterName == "", kafka.resourceName() == "", clusterName == kafka.resourceName():
+			pools = append(pools, n)
+		case !slices.Contains(others, clusterName):
+			others = append(others, clusterName)
 		}
 	}
-	return own, others
+	return pools, others
 }
 
-// wholeReplicas reports numbers of nodes that are none, in manifests or what there is of them.
-func (r *reader) wholeReplicas(manifests []*node) {
+// checkReplicaCounts reports each replicas field that is not an integer. It accepts whole manifests
+// and their spec maps.
+func (r *parser) checkReplicaCounts(manifests []*node) {
 	for _, n := range manifests {
-		if spec := n.below("spec"); spec != nil {
+		if spec := n.getPath("spec"); spec != nil {
 			n = spec
 		}
-		if replicas := n.below("replicas"); replicas != nil {
+		if replicas := n.getPath("replicas"); replicas != nil {
 			if _, err := strconv.Atoi(replicas.text); err != nil {
-				r.problem(replicas.at, "replicas: %s is not a whole number", replicas.noun())
-				r.lacking = true
+				r.errorf(replicas.pos, "replicas: %s is not a whole number", replicas.describe())
+				r.importFailed = true
 			}
 		}
 	}
 }
 
-// ofKafka finds the Kafka among manifests that is called so, or the only one; another is returned
-// where both are meant alike.
-func ofKafka(manifests []*node, name string) (kafka, another *node) {
+// selectKafkaResource returns the Kafka resource with the given name, or else the first one. If the
+// choice is ambiguous, another is the second candidate.
+func selectKafkaResource(manifests []*node, name string) (kafka, another *node) {
 	for _, n := range manifests {
 		switch {
-		case !n.get("kind").is("Kafka"):
-		case n.named() == name && name != "":
+		case !n.get("kind").hasText("Kafka"):
+		case n.resourceName() == name && name != "":
 			return n, nil
 		case kafka == nil:
 			kafka = n
@@ -109,43 +111,43 @@ func ofKafka(manifests []*node, name string) (kafka, another *node) {
 	return kafka, another
 }
 
-// strimzi finds the manifests of some kinds in a file.
-func (r *reader) strimzi(from *node, kinds ...string) (found []*node, ok bool) {
-	name, source, ok := r.otherFile("from", from)
+// loadStrimziResources returns the resources of the given kinds in the file that from refers to.
+func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*node, ok bool) {
+	name, source, ok := r.readReferencedFile("from", from)
 	if !ok {
 		return nil, false
 	}
 	wanted := func(kind string) bool { return slices.Contains(kinds, kind) }
-	roots, others, ok := r.manifestFile(name, from.at, source, func(_ string, there []string) bool { return slices.ContainsFunc(there, wanted) })
+	roots, others, ok := r.loadManifests(name, from.pos, source, func(_ string, documentKinds []string) bool { return slices.ContainsFunc(documentKinds, wanted) })
 	for _, root := range roots {
-		found = root.ofKind(found, wanted)
+		found = root.collectByKind(found, wanted)
 	}
 	if ok && len(found) == 0 {
-		but := ""
+		suffix := ""
 		if len(others) > 0 {
-			but = ", but " + strings.Join(slices.Compact(others), ", ")
+			suffix = ", but " + strings.Join(slices.Compact(others), ", ")
 		}
-		r.problem(from.at, "from: %s has no %s%s", name, strings.Join(kinds, " and no "), but)
+		r.errorf(from.pos, "from: %s has no %s%s", name, strings.Join(kinds, " and no "), suffix)
 	}
 	for _, other := range others {
 		if i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) }); i >= 0 {
-			r.doubts = append(r.doubts, note{from.at, fmt.Sprintf("%s: %s is left out, as Kubernetes has no such kind; it is written %s", name, other, kinds[i])})
+			r.caveats = append(r.caveats, note{from.pos, fmt.Sprintf("%s: %s is left out, as Kubernetes has no such kind; it is written %s", name, other, kinds[i])})
 		}
 	}
-	r.lacking = r.lacking || len(found) == 0
+	r.importFailed = r.importFailed || len(found) == 0
 	return found, len(found) > 0
 }
 
-// ofKind finds what is of a wanted kind, in lists too.
-func (n *node) ofKind(found []*node, wanted func(string) bool) []*node {
+// collectByKind appends the manifests whose kind is wanted to found, descending into lists.
+func (n *node) collectByKind(found []*node, wanted func(string) bool) []*node {
 	if n.kind == listNode {
 		for _, item := range n.items {
-			found = item.ofKind(found, wanted)
+			found = item.collectByKind(found, wanted)
 		}
 		return found
 	}
 	if items := n.get("items"); items != nil {
-		return items.ofKind(found, wanted)
+		return items.collectByKind(found, wanted)
 	}
 	if kind := n.get("kind"); kind != nil && wanted(kind.text) {
 		found = append(found, n)
@@ -153,8 +155,8 @@ func (n *node) ofKind(found []*node, wanted func(string) bool) []*node {
 	return found
 }
 
-// below is the value that a path leads to; nil without one.
-func (n *node) below(path ...string) *node {
+// getPath returns the value at a path of nested keys, or nil if it does not exist.
+func (n *node) getPath(path ...string) *node {
 	for _, key := range path {
 		if n == nil {
 			return nil
@@ -164,266 +166,272 @@ func (n *node) below(path ...string) *node {
 	return n
 }
 
-// named is what a manifest is called.
-func (n *node) named() string {
-	if name := n.below("metadata", "name"); name != nil {
+// resourceName returns the metadata.name of a manifest, or "".
+func (n *node) resourceName() string {
+	if name := n.getPath("metadata", "name"); name != nil {
 		return name.text
 	}
 	return ""
 }
 
-// cluster is the Kafka that a manifest belongs to.
-func (n *node) cluster() string {
-	if name := n.below("metadata", "labels", "strimzi.io/cluster"); name != nil {
+// strimziClusterLabel returns the strimzi.io/cluster label of a manifest, or "".
+func (n *node) strimziClusterLabel() string {
+	if name := n.getPath("metadata", "labels", "strimzi.io/cluster"); name != nil {
 		return name.text
 	}
 	return ""
 }
 
-// beside is a map with what a file says added, where the map does not say it itself; of
-// config, setting by setting.
-func (n *node) beside(said []entry) *node {
-	both := *n
-	both.entries = slices.Clone(n.entries)
-	for _, e := range said {
-		i := slices.IndexFunc(both.entries, func(own entry) bool { return own.key == e.key })
+// withDefaults returns a copy of the map n with each entry of defaults that n lacks. The config
+// maps are merged setting by setting.
+func (n *node) withDefaults(defaults []mapEntry) *node {
+	merged := *n
+	merged.entries = slices.Clone(n.entries)
+	for _, e := range defaults {
+		i := slices.IndexFunc(merged.entries, func(existing mapEntry) bool { return existing.key == e.key })
 		switch {
 		case i < 0:
-			both.entries = append(both.entries, e)
-		case e.key == "config" && both.entries[i].value.kind == mapNode:
-			both.entries[i].value = both.entries[i].value.beside(e.value.entries)
+			merged.entries = append(merged.entries, e)
+		case e.key == "config" && merged.entries[i].value.kind == mapNode:
+			merged.entries[i].value = merged.entries[i].value.withDefaults(e.value.entries)
 		}
 	}
-	return &both
+	return &merged
 }
 
-// ignored are keys of a manifest that change no answer.
-func ignored(parts map[string]part, keys string) map[string]part {
+// ignoreKeys adds a nil handler for each of the space-separated manifest keys, which do not affect
+// the results.
+func ignoreKeys(handlers map[string]keyHandler, keys string) map[string]keyHandler {
 	for key := range strings.FieldsSeq(keys) {
-		parts[key] = nil
+		handlers[key] = nil
 	}
-	return parts
+	return handlers
 }
 
-// settings copies a map of settings.
-func (m *manifest) settings(config *node) {
-	own := *config
-	own.entries = slices.Clone(config.entries)
-	m.set("config", &own)
+// copyConfig copies a manifest's map of Kafka settings to the config key.
+func (m *manifestImport) copyConfig(config *node) {
+	clone := *config
+	clone.entries = slices.Clone(config.entries)
+	m.set("config", &clone)
 }
 
-// part hands a map that may not be there to each.
-func (m *manifest) part(n *node, path string, parts map[string]part) {
+// handleOptionalMap calls handleKeys unless n is nil.
+func (m *manifestImport) handleOptionalMap(n *node, path string, handlers map[string]keyHandler) {
 	if n != nil {
-		m.each(n, path, parts)
+		m.handleKeys(n, path, handlers)
 	}
 }
 
-// hardwareKeys are parts of manifests about the machines, which a scenario's hardware: says.
+// hardwareKeys are the manifest keys that describe hardware. They are ignored in favor of the
+// scenario's hardware: key.
 const hardwareKeys = " resources jvmOptions "
 
-// kafka translates a Kafka.
-func (m *manifest) kafka(n *node) {
-	version, metadata := n.below("status", "kafkaVersion"), n.below("status", "kafkaMetadataVersion") // where it names none itself
-	m.part(n.get("spec"), "spec.", ignored(map[string]part{
+// translateKafkaResource translates the versions and settings of a Strimzi Kafka resource.
+func (m *manifestImport) translateKafkaResource(n *node) {
+	version, metadata := n.getPath("status", "kafkaVersion"), n.getPath("status", "kafkaMetadataVersion") // fallbacks if the spec has no versions
+	m.handleOptionalMap(n.get("spec"), "spec.", ignoreKeys(map[string]keyHandler{
 		"kafka": func(kafka *node) {
-			m.each(kafka, "spec.kafka.", ignored(map[string]part{
+			m.handleKeys(kafka, "spec.kafka.", ignoreKeys(map[string]keyHandler{
 				"version":         func(n *node) { version = n },
 				"metadataVersion": func(n *node) { metadata = n },
-				"config":          m.settings,
+				"config":          m.copyConfig,
 			}, "replicas storage rack template listeners authorization logging jmxOptions metricsConfig metrics image livenessProbe readinessProbe brokerRackInitImage"+hardwareKeys))
 		},
 	}, `clusterCa clientsCa entityOperator kafkaExporter maintenanceTimeWindows zookeeper cruiseControl jmxTrans`))
 	if version != nil {
-		m.say("kafka", version.text, version.at)
+		m.setText("kafka", version.text, version.pos)
 	}
 	if metadata != nil {
-		m.set("features", &node{kind: mapNode, at: metadata.at, entries: []entry{{"metadata.version", metadata.at, metadata}}})
+		m.set("features", &node{kind: mapNode, pos: metadata.pos, entries: []mapEntry{{"metadata.version", metadata.pos, metadata}}})
 	}
 }
 
-// zookeeper is how many servers of ZooKeeper a Kafka has; nil for one without, which may say a number
-// all the same (KafkaMetadataStateManager.java of Strimzi 0.45).
-func (n *node) zookeeper() *node {
-	if n == nil || n.below("metadata", "annotations", "strimzi.io/kraft").is("enabled") || textOf(n.below("spec", "kafka", "version")) >= "4" {
+// zooKeeperReplicas returns the number of ZooKeeper servers of a Kafka resource. It returns nil for
+// a KRaft cluster, even if the manifest still contains a number (KafkaMetadataStateManager.java in
+// Strimzi 0.45).
+func (n *node) zooKeeperReplicas() *node {
+	if n == nil || n.getPath("metadata", "annotations", "strimzi.io/kraft").hasText("enabled") || textOrEmpty(n.getPath("spec", "kafka", "version")) >= "4" {
 		return nil
 	}
-	return n.below("spec", "zookeeper", "replicas")
+	return n.getPath("spec", "zookeeper", "replicas")
 }
 
-// storage tells of disks that are gone with a pod.
-func (m *manifest) storage(n *node) {
+// noteEphemeralStorage notes, once, that the simulation does not lose ephemeral storage on a
+// restart.
+func (m *manifestImport) noteEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, which keeps its logs here; a fault of kind disk_loss takes them"
-	if n != nil && n.ephemeral() && !slices.ContainsFunc(m.notes, func(n note) bool { return n.text == lost }) {
-		m.notes = append(m.notes, note{n.at, lost})
+	if n != nil && n.isEphemeralStorage() && !slices.ContainsFunc(m.notes, func(n note) bool { return n.text == lost }) {
+		m.notes = append(m.notes, note{n.pos, lost})
 	}
 }
 
-func (n *node) ephemeral() bool {
-	return n.get("type").is("ephemeral") || slices.ContainsFunc(n.get("volumes").list(), (*node).ephemeral)
+func (n *node) isEphemeralStorage() bool {
+	return n.get("type").hasText("ephemeral") || slices.ContainsFunc(n.get("volumes").itemsOrNil(), (*node).isEphemeralStorage)
 }
 
-// list are the entries of a list that may not be there.
-func (n *node) list() []*node {
+// itemsOrNil returns the items of a list, or nil if n is nil.
+func (n *node) itemsOrNil() []*node {
 	if n == nil {
 		return nil
 	}
 	return n.items
 }
 
-// textOf is the text of a value that may not be there.
-func textOf(n *node) string {
+// textOrEmpty returns the text of a node, or "" if n is nil.
+func textOrEmpty(n *node) string {
 	if n == nil {
 		return ""
 	}
 	return n.text
 }
 
-// A pool is nodes that are alike.
-type pool struct {
-	nodes              int
-	at                 place
-	broker, controller bool
-	racks              []string // in turn; none where the manifest does not say
-	domains            *node    // how many there are at least; nil where it does not say
+// A strimziNodePool is a set of nodes with the same roles and placement.
+type strimziNodePool struct {
+	nodeCount              int
+	pos                    position
+	isBroker, isController bool
+	racks                  []string // assigned round-robin; empty if the manifest names no zones
+	minDomains             *node    // minimum number of zones; nil if unspecified
 }
 
-// pool reads one KafkaNodePool.
-func (m *manifest) pool(n, kafka *node) pool {
-	p := pool{at: n.at}
+// parseNodePool reads one KafkaNodePool resource.
+func (m *manifestImport) parseNodePool(n, kafka *node) strimziNodePool {
+	p := strimziNodePool{pos: n.pos}
 	spec := n.get("spec")
-	m.part(spec, "spec.", ignored(map[string]part{
+	m.handleOptionalMap(spec, "spec.", ignoreKeys(map[string]keyHandler{
 		"replicas": func(n *node) {
-			p.at = n.at
-			p.nodes, _ = strconv.Atoi(n.text) // none, if it is no number
+			p.pos = n.pos
+			p.nodeCount, _ = strconv.Atoi(n.text) // an invalid number results in 0 nodes
 		},
 		"roles": func(roles *node) {
 			for _, role := range roles.items {
 				role.used = true
-				p.broker, p.controller = p.broker || role.text == "broker", p.controller || role.text == "controller"
+				p.isBroker, p.isController = p.isBroker || role.text == "broker", p.isController || role.text == "controller"
 			}
 		},
-		"storage": m.storage,
+		"storage": m.noteEphemeralStorage,
 	}, "template"+hardwareKeys))
-	p.place(spec, kafka)
+	p.assignRacks(spec, kafka)
 	return p
 }
 
-// place finds in which zones nodes stand. What a pool's template does not say, the Kafka's does
-// (KafkaPool.java).
-func (p *pool) place(spec, kafka *node) {
-	rack := kafka.below("spec", "kafka", "rack")
+// assignRacks determines the zones of the pool's nodes. The pool's template takes precedence over
+// the template of the Kafka resource (KafkaPool.java).
+func (p *strimziNodePool) assignRacks(spec, kafka *node) {
+	rack := kafka.getPath("spec", "kafka", "rack")
 	if rack == nil {
 		return
 	}
 	template := func(part string) *node {
-		if own := spec.below("template", part); own != nil {
+		if own := spec.getPath("template", part); own != nil {
 			return own
 		}
-		return kafka.below("spec", "kafka", "template", part)
+		return kafka.getPath("spec", "kafka", "template", part)
 	}
 	if variable := rack.get("envVarName"); variable != nil {
-		for _, e := range template("kafkaContainer").below("env").list() {
-			if value := e.get("value"); e.get("name").is(variable.text) && value != nil {
+		for _, e := range template("kafkaContainer").getPath("env").itemsOrNil() {
+			if value := e.get("value"); e.get("name").hasText(variable.text) && value != nil {
 				p.racks = []string{value.text}
 			}
 		}
 	}
 	if label := rack.get("topologyKey"); label != nil {
-		p.racks, p.domains = template("pod").zones(label.text), template("pod").domains(label.text)
+		p.racks, p.minDomains = template("pod").affinityZones(label.text), template("pod").minTopologyDomains(label.text)
 	}
 }
 
-// pools counts the brokers and controllers of a Kafka's node pools, and finds their racks where a
-// pool is bound to zones. A Kafka without pools is one itself.
-func (m *manifest) pools(manifests []*node, kafka *node) {
-	var pools []pool
+// translateNodePools counts the brokers and controllers in the node pools, and assigns racks if a
+// pool is pinned to zones. A Kafka resource without node pools is treated as one pool of brokers.
+func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
+	var pools []strimziNodePool
 	for _, n := range manifests {
-		pools = append(pools, m.pool(n, kafka))
+		pools = append(pools, m.parseNodePool(n, kafka))
 	}
-	if replicas := kafka.below("spec", "kafka", "replicas"); len(pools) == 0 && replicas != nil {
-		one := pool{at: replicas.at, broker: true}
-		one.nodes, _ = strconv.Atoi(replicas.text)
-		one.place(nil, kafka)
-		m.storage(kafka.below("spec", "kafka", "storage"))
-		pools = append(pools, one)
+	if replicas := kafka.getPath("spec", "kafka", "replicas"); len(pools) == 0 && replicas != nil {
+		implicit := strimziNodePool{pos: replicas.pos, isBroker: true}
+		implicit.nodeCount, _ = strconv.Atoi(replicas.text)
+		implicit.assignRacks(nil, kafka)
+		m.noteEphemeralStorage(kafka.getPath("spec", "kafka", "storage"))
+		pools = append(pools, implicit)
 	}
-	if m.own.get("racks") != nil || !slices.ContainsFunc(pools, func(p pool) bool { return p.broker && len(p.racks) > 0 }) {
-		m.spread(pools, kafka.below("spec", "kafka", "rack"))
+	if m.scenarioNode.get("racks") != nil || !slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isBroker && len(p.racks) > 0 }) {
+		m.setRackCount(pools, kafka.getPath("spec", "kafka", "rack"))
 	}
 	if len(pools) == 0 {
 		return
 	}
-	m.count("brokers", pools, func(p pool) bool { return p.broker })
-	both := 0
+	m.setNodesOfRole("brokers", pools, func(p strimziNodePool) bool { return p.isBroker })
+	combinedCount := 0
 	for _, p := range pools {
-		if p.broker && p.controller {
-			both += p.nodes
+		if p.isBroker && p.isController {
+			combinedCount += p.nodeCount
 		}
 	}
-	switch dedicated := slices.ContainsFunc(pools, func(p pool) bool { return p.controller && !p.broker }); {
+	switch dedicated := slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isController && !p.isBroker }); {
 	case dedicated:
-		if both > 0 {
-			m.notes = append(m.notes, note{pools[0].at, "some controllers are brokers too, and others are not; all are simulated as nodes of their own"})
+		if combinedCount > 0 {
+			m.notes = append(m.notes, note{pools[0].pos, "some controllers are brokers too, and others are not; all are simulated as nodes of their own"})
 		}
-		m.count("controllers", pools, func(p pool) bool { return p.controller })
-	case both > 0:
-		m.say("controllers", "0", pools[0].at)
-		m.say("voters", strconv.Itoa(both), pools[0].at)
+		m.setNodesOfRole("controllers", pools, func(p strimziNodePool) bool { return p.isController })
+	case combinedCount > 0:
+		m.setText("controllers", "0", pools[0].pos)
+		m.setText("voters", strconv.Itoa(combinedCount), pools[0].pos)
 	}
 }
 
-// spread says how many racks there are where no pool of brokers is bound to its own.
-func (m *manifest) spread(pools []pool, rack *node) {
-	i := slices.IndexFunc(pools, func(p pool) bool { return p.broker && p.domains != nil })
+// setRackCount sets the number of racks from a topology spread constraint, for clusters whose
+// broker pools are not pinned to zones.
+func (m *manifestImport) setRackCount(pools []strimziNodePool, rack *node) {
+	i := slices.IndexFunc(pools, func(p strimziNodePool) bool { return p.isBroker && p.minDomains != nil })
 	switch {
 	case i >= 0:
-		m.set("racks", pools[i].domains)
-	case rack != nil && m.own.get("racks") == nil:
-		m.notes = append(m.notes, note{rack.at, "the brokers stand in several zones, and no pool says in which; write racks: 3, say, beside from"})
+		m.set("racks", pools[i].minDomains)
+	case rack != nil && m.scenarioNode.get("racks") == nil:
+		m.notes = append(m.notes, note{rack.pos, "the brokers stand in several zones, and no pool says in which; write racks: 3, say, beside from"})
 	}
 	for i := range pools {
 		pools[i].racks = nil
 	}
 }
 
-// count says how many nodes of a role there are, one by one where racks are known.
-func (m *manifest) count(key string, pools []pool, has func(pool) bool) {
+// setNodesOfRole sets key to the number of nodes with a role, or to a list of the nodes if their
+// racks are known.
+func (m *manifestImport) setNodesOfRole(key string, pools []strimziNodePool, hasRole func(strimziNodePool) bool) {
 	total, racks := 0, false
-	at := pools[0].at
+	pos := pools[0].pos
 	for _, p := range slices.Backward(pools) {
-		if has(p) {
-			total, racks, at = total+p.nodes, racks || len(p.racks) > 0, p.at
+		if hasRole(p) {
+			total, racks, pos = total+p.nodeCount, racks || len(p.racks) > 0, p.pos
 		}
 	}
 	if !racks || total > maxBrokers {
-		m.say(key, strconv.Itoa(total), at)
+		m.setText(key, strconv.Itoa(total), pos)
 		return
 	}
-	list := &node{kind: listNode, at: at}
+	list := &node{kind: listNode, pos: pos}
 	for _, p := range pools {
-		for i := range p.nodes {
-			one := &node{kind: mapNode, at: p.at}
-			if has(p) && len(p.racks) > 0 {
-				one.entries = []entry{{"rack", p.at, &node{kind: scalarNode, at: p.at, text: p.racks[i%len(p.racks)]}}}
+		for i := range p.nodeCount {
+			item := &node{kind: mapNode, pos: p.pos}
+			if hasRole(p) && len(p.racks) > 0 {
+				item.entries = []mapEntry{{"rack", p.pos, &node{kind: scalarNode, pos: p.pos, text: p.racks[i%len(p.racks)]}}}
 			}
-			if has(p) {
-				list.items = append(list.items, one)
+			if hasRole(p) {
+				list.items = append(list.items, item)
 			}
 		}
 	}
 	m.set(key, list)
 }
 
-// zones are those to which a template binds its pods: the values that node affinity
-// wants for the label.
-func (n *node) zones(label string) []string {
-	terms := n.below("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
+// affinityZones returns the values that the required node affinity of a pod template allows for a
+// label.
+func (n *node) affinityZones(label string) []string {
+	terms := n.getPath("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
 	var zones []string
-	for _, term := range terms.list() {
-		for _, e := range term.get("matchExpressions").list() {
-			if key, values := e.get("key"), e.get("values"); key.is(label) && e.get("operator").is("In") && values != nil {
-				values.useAll()
+	for _, term := range terms.itemsOrNil() {
+		for _, e := range term.get("matchExpressions").itemsOrNil() {
+			if key, values := e.get("key"), e.get("values"); key.hasText(label) && e.get("operator").hasText("In") && values != nil {
+				values.markAllUsed()
 				for _, value := range values.items {
 					zones = append(zones, value.text)
 				}
@@ -433,37 +441,38 @@ func (n *node) zones(label string) []string {
 	return zones
 }
 
-// domains is over how many zones a template spreads its pods; nil where it does not say.
-func (n *node) domains(label string) *node {
-	for _, c := range n.below("topologySpreadConstraints").list() {
-		if c.get("topologyKey").is(label) && c.get("minDomains") != nil {
+// minTopologyDomains returns the minimum number of zones that a pod template spreads over, or nil
+// if unspecified.
+func (n *node) minTopologyDomains(label string) *node {
+	for _, c := range n.getPath("topologySpreadConstraints").itemsOrNil() {
+		if c.get("topologyKey").hasText(label) && c.get("minDomains") != nil {
 			return c.get("minDomains")
 		}
 	}
 	return nil
 }
 
-// without tells, before the result, what a manifest says and the model does not know: in one
-// sentence for all of a file's keys.
-func (r *reader) without(m *manifest, from *node) {
+// reportUnmodelledKeys turns the notes of a manifest into caveats, which are printed before the
+// results. All ignored keys of a file are combined into one message.
+func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	var unknown []string
 	for _, n := range m.notes {
-		name, isKey := strings.CutSuffix(n.text, notModelled)
+		name, isKey := strings.CutSuffix(n.text, notModelledSuffix)
 		if !isKey {
-			r.doubts = append(r.doubts, n)
+			r.caveats = append(r.caveats, n)
 		} else if !slices.Contains(unknown, name) {
 			unknown = append(unknown, name)
 		}
 	}
-	at := from.at
-	at.within = from.text
-	const begins = "not modelled, and left out: "
+	pos := from.pos
+	pos.importedFrom = from.text
+	const prefix = "not modelled, and left out: "
 	for _, name := range unknown {
-		i := slices.IndexFunc(r.doubts, func(n note) bool { return n.at == at && strings.HasPrefix(n.text, begins) })
+		i := slices.IndexFunc(r.caveats, func(n note) bool { return n.pos == pos && strings.HasPrefix(n.text, prefix) })
 		if i < 0 {
-			r.doubts = append(r.doubts, note{at, begins + name})
-		} else if !strings.Contains(r.doubts[i].text+",", " "+name+",") {
-			r.doubts[i].text += ", " + name
+			r.caveats = append(r.caveats, note{pos, prefix + name})
+		} else if !strings.Contains(r.caveats[i].text+",", " "+name+",") {
+			r.caveats[i].text += ", " + name
 		}
 	}
 }

@@ -9,40 +9,41 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// strimziNames reads the names from a Kafka resource, which may be nil, and its node pools.
-func strimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
-	names := &scenario.StrimziNames{Cluster: kafka.named(), Namespace: textOf(kafka.below("metadata", "namespace"))}
+// readStrimziNames returns the cluster, namespace and pod names of a Kafka resource, which may be
+// nil, and its node pools.
+func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
+	names := &scenario.StrimziNames{Cluster: kafka.resourceName(), Namespace: textOrEmpty(kafka.getPath("metadata", "namespace"))}
 	if len(pools) == 0 {
-		spec := kafka.below("spec", "kafka")
-		for id := range replicasOf(spec) {
-			names.Brokers, names.NextID = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolume(spec)}), id+1
+		spec := kafka.getPath("spec", "kafka")
+		for id := range replicaCount(spec) {
+			names.Brokers, names.NextID = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec)}), id+1
 		}
 		return names
 	}
 	ids := assignNodeIDs(pools)
 	for i, pool := range pools {
-		names.Cluster = cmp.Or(names.Cluster, pool.cluster())
-		names.Namespace = cmp.Or(names.Namespace, textOf(pool.below("metadata", "namespace")))
+		names.Cluster = cmp.Or(names.Cluster, pool.strimziClusterLabel())
+		names.Namespace = cmp.Or(names.Namespace, textOrEmpty(pool.getPath("metadata", "namespace")))
 		role := &names.Controllers
-		if slices.ContainsFunc(pool.below("spec", "roles").list(), func(n *node) bool { return n.text == "broker" }) {
+		if slices.ContainsFunc(pool.getPath("spec", "roles").itemsOrNil(), func(n *node) bool { return n.text == "broker" }) {
 			role = &names.Brokers
 		}
 		for _, id := range ids[i] {
-			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(pool.named(), scenario.DefaultNodePool), NodeID: id, Volume: firstVolume(pool.below("spec"))})
+			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(pool.resourceName(), scenario.DefaultNodePool), NodeID: id, Volume: firstVolumeID(pool.getPath("spec"))})
 			names.NextID = max(names.NextID, id+1)
 		}
 	}
 	return names
 }
 
-func replicasOf(spec *node) int {
-	n, _ := strconv.Atoi(textOf(spec.below("replicas"))) // wholeReplicas reports what is not a number
+func replicaCount(spec *node) int {
+	n, _ := strconv.Atoi(textOrEmpty(spec.getPath("replicas"))) // checkReplicaCounts reports invalid numbers
 	return min(max(n, 0), maxBrokers)
 }
 
-func firstVolume(spec *node) string {
-	if volumes := spec.below("storage", "volumes").list(); len(volumes) > 0 {
-		return textOf(volumes[0].get("id"))
+func firstVolumeID(spec *node) string {
+	if volumes := spec.getPath("storage", "volumes").itemsOrNil(); len(volumes) > 0 {
+		return textOrEmpty(volumes[0].get("id"))
 	}
 	return ""
 }
@@ -53,27 +54,27 @@ func firstVolume(spec *node) string {
 func assignNodeIDs(pools []*node) [][]int {
 	ids, used := make([][]int, len(pools)), map[int]bool{}
 	take := func(pool, id int) {
-		if !used[id] && len(ids[pool]) < replicasOf(pools[pool].below("spec")) && len(used) < 2*maxBrokers {
+		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].getPath("spec")) && len(used) < 2*maxBrokers {
 			ids[pool], used[id] = append(ids[pool], id), true
 		}
 	}
 	order := make([]int, len(pools))
 	for i, pool := range pools {
 		order[i] = i
-		for _, item := range pool.below("status", "nodeIds").list() {
+		for _, item := range pool.getPath("status", "nodeIds").itemsOrNil() {
 			item.used = true
 			if id, err := strconv.Atoi(item.text); err == nil && id >= 0 {
 				take(i, id)
 			}
 		}
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return strings.Compare(pools[a].named(), pools[b].named()) })
+	slices.SortStableFunc(order, func(a, b int) int { return strings.Compare(pools[a].resourceName(), pools[b].resourceName()) })
 	lowest := 0
 	for _, i := range order {
-		for _, id := range parseNodeIDs(textOf(pools[i].below("metadata", "annotations", "strimzi.io/next-node-ids"))) {
+		for _, id := range parseNodeIDs(textOrEmpty(pools[i].getPath("metadata", "annotations", "strimzi.io/next-node-ids"))) {
 			take(i, id)
 		}
-		for ; len(ids[i]) < replicasOf(pools[i].below("spec")) && len(used) < 2*maxBrokers; lowest++ {
+		for ; len(ids[i]) < replicaCount(pools[i].getPath("spec")) && len(used) < 2*maxBrokers; lowest++ {
 			take(i, lowest)
 		}
 		slices.Sort(ids[i])
@@ -81,7 +82,7 @@ func assignNodeIDs(pools []*node) [][]int {
 	return ids
 }
 
-// parseNodeIDs expands a list such as "[3, 10-19]". Strimzi ignores an invalid list, and so does this.
+// parseNodeIDs expands a list such as "[3, 10-19]". Like Strimzi, it ignores an invalid list.
 func parseNodeIDs(text string) (ids []int) {
 	for item := range strings.SplitSeq(strings.Trim(text, "[] "), ",") {
 		from, to, isRange := strings.Cut(item, "-")

@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestPodsOfNodePools(t *testing.T) {
+func TestNodePoolsGetStrimziNodeIDs(t *testing.T) {
 	t.Parallel()
 	pool := func(name, role string, replicas int, metadata, status string) string {
 		return fmt.Sprintf("---\nkind: KafkaNodePool\nmetadata: {name: %s, labels: {strimzi.io/cluster: prod}%s}\nspec: {replicas: %d, roles: [%s]}\n%s\n",
@@ -22,7 +22,7 @@ func TestPodsOfNodePools(t *testing.T) {
 	} {
 		source := "scenario: s\nduration: 1 min\ncluster: {from: x" + c.keys + "}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n"
 		files := []scenario.File{{Name: "x", Text: c.manifests}}
-		for _, reading := range []string{"the manifests", "the files that a baseline keeps"} {
+		for _, origin := range []string{"the manifests", "the files that a baseline keeps"} {
 			spec, problems := Scenario("s", []byte(source), Options{ReadFile: ReadFiles(files)})
 			if len(problems) > 0 {
 				t.Fatal(c.name, problems)
@@ -37,7 +37,7 @@ func TestPodsOfNodePools(t *testing.T) {
 				got += fmt.Sprintf(" %s-%d", pod.Pool, pod.NodeID)
 			}
 			if files = spec.Files; got != "prod"+c.want {
-				t.Errorf("%s, from %s: got %s, want prod%s", c.name, reading, got, c.want)
+				t.Errorf("%s, from %s: got %s, want prod%s", c.name, origin, got, c.want)
 			}
 		}
 	}

@@ -10,11 +10,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Manifests of Strimzi as people have them, and the clusters that they mean: in testdata/strimzi, written anew like the
-// files of frameworks.
-func TestManifestsOfStrimzi(t *testing.T) {
+// Each archive in testdata/strimzi holds realistic manifests, and its last section holds the
+// expected clusters. GOLDEN=update rewrites that section.
+func TestStrimziManifestsMatchGolden(t *testing.T) {
 	t.Parallel()
-	tellArchives(t, "strimzi", func(t *testing.T, file txtar.File) string {
+	checkGoldenArchives(t, "strimzi", func(t *testing.T, file txtar.File) string {
 		t.Helper()
 		source := "scenario: strimzi\nduration: 1 min\ncluster: {from: x}\n"
 		if strings.Contains(string(file.Data), "KafkaTopic") {
@@ -22,7 +22,7 @@ func TestManifestsOfStrimzi(t *testing.T) {
 		} else {
 			source += "topics: [{name: orders, partitions: 3, replication_factor: 1}]\n"
 		}
-		s, problems := withFiles(source, map[string]string{"x": string(file.Data)})
+		s, problems := parseWithFiles(source, map[string]string{"x": string(file.Data)})
 		var out strings.Builder
 		for _, p := range problems {
 			fmt.Fprintf(&out, "  error: %s\n", p.Message)
@@ -31,12 +31,12 @@ func TestManifestsOfStrimzi(t *testing.T) {
 			return out.String()
 		}
 		c := &s.Clusters[0]
-		fmt.Fprintf(&out, "  4.%d, eligible leaders %t\n  brokers%s\n", c.Version-scenario.V40, c.ELR, racksOf(c, func(i int) string { return c.Brokers[i].Rack }, len(c.Brokers)))
-		what := "controllers"
+		fmt.Fprintf(&out, "  4.%d, eligible leaders %t\n  brokers%s\n", c.Version-scenario.V40, c.ELR, formatNodeRacks(c, func(i int) string { return c.Brokers[i].Rack }, len(c.Brokers)))
+		label := "controllers"
 		if c.Controllers == 0 {
-			what = "of them controllers too"
+			label = "of them controllers too"
 		}
-		fmt.Fprintf(&out, "  %s%s\n ", what, racksOf(c, func(i int) string { return c.VoterRacks()[i] }, c.Voters()))
+		fmt.Fprintf(&out, "  %s%s\n ", label, formatNodeRacks(c, func(i int) string { return c.VoterRacks()[i] }, c.VoterCount()))
 		for _, setting := range c.Settings {
 			out.WriteString(" " + setting.Name + "=" + setting.Value)
 		}
@@ -48,15 +48,16 @@ func TestManifestsOfStrimzi(t *testing.T) {
 		for _, w := range s.Warnings {
 			fmt.Fprintf(&out, "  %s%s\n", map[bool]string{true: "first: "}[w.Doubt], w.Message)
 		}
-		if again, problems := Scenario("again.yaml", []byte(source), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || again.SHA256 != s.SHA256 {
+		if reparsed, problems := Scenario("again.yaml", []byte(source), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || reparsed.SHA256 != s.SHA256 {
 			t.Errorf("%s: what is kept means something else: %v\n%+v", file.Name, problems, s.Files)
 		}
 		return out.String()
 	})
 }
 
-// racksOf are n nodes by their racks.
-func racksOf(c *scenario.Cluster, rack func(int) string, n int) string {
+// formatNodeRacks returns the node count n, followed by the rack of each node if the cluster has
+// racks.
+func formatNodeRacks(c *scenario.Cluster, rack func(int) string, n int) string {
 	out := fmt.Sprintf(" %d", n)
 	if len(c.AllRacks()) == 0 {
 		return out
@@ -67,8 +68,9 @@ func racksOf(c *scenario.Cluster, rack func(int) string, n int) string {
 	return out
 }
 
-// TestSeveralKafkasOfOneFile: each cluster is the Kafka that it is called as, with its own pools and topics.
-func TestSeveralKafkasOfOneFile(t *testing.T) {
+// Each cluster imports the Kafka resource with its name, together with that resource's node pools
+// and topics.
+func TestImportsSeveralKafkaResourcesFromOneFile(t *testing.T) {
 	t.Parallel()
 	var file strings.Builder
 	for i, name := range []string{"shop", "lab"} {
@@ -76,14 +78,14 @@ func TestSeveralKafkasOfOneFile(t *testing.T) {
 			"---\nkind: KafkaTopic\nmetadata: {name: orders-%[1]s, labels: {strimzi.io/cluster: %[1]s}}\nspec: {partitions: 1, replicas: 1}\n", name, 3+i)
 	}
 	files := map[string]string{"x": file.String()}
-	s, problems := withFiles("scenario: s\nduration: 1 min\nclusters: {lab: {from: x}, shop: {from: x}}\ntopics: [{from: x, cluster: shop}, {from: x, cluster: lab}]\n", files)
+	s, problems := parseWithFiles("scenario: s\nduration: 1 min\nclusters: {lab: {from: x}, shop: {from: x}}\ntopics: [{from: x, cluster: shop}, {from: x, cluster: lab}]\n", files)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
 	if len(s.Clusters[0].Brokers) != 4 || len(s.Clusters[1].Brokers) != 3 || len(s.Topics) != 2 || s.Topics[0].Name != "orders-shop" || s.Topics[1].Name != "orders-lab" {
 		t.Errorf("%+v", s)
 	}
-	_, problems = withFiles(inCluster("{from: x}"), files)
+	_, problems = parseWithFiles(scenarioWithCluster("{from: x}"), files)
 	if len(problems) != 1 || !strings.Contains(problems[0].Message, "or name the clusters as it does: clusters: {lab: {from: …}}") {
 		t.Errorf("%v", problems)
 	}

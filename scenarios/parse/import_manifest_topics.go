@@ -8,14 +8,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// listsFrom puts the topics and users of manifests in the place of the entries that name them; false if
-// there are none.
-func (r *reader) listsFrom(root *node) bool {
-	topics := r.listFrom(root, "topic", "KafkaTopic", (*manifest).kafkaTopic)
-	return r.listFrom(root, "user", "KafkaUser", (*manifest).kafkaUser) || topics
+// importTopicsAndUsers replaces each topic or user entry that has a from: key with the resources in
+// that file. It reports whether there was such an entry.
+func (r *parser) importTopicsAndUsers(root *node) bool {
+	topics := r.importResourceList(root, "topic", "KafkaTopic", (*manifestImport).translateKafkaTopic)
+	return r.importResourceList(root, "user", "KafkaUser", (*manifestImport).translateKafkaUser) || topics
 }
 
-func (r *reader) listFrom(root *node, noun, kind string, translate func(*manifest, *node)) bool {
+func (r *parser) importResourceList(root *node, noun, kind string, translate func(*manifestImport, *node)) bool {
 	list := root.get(noun + "s")
 	if list == nil || !slices.ContainsFunc(list.items, func(item *node) bool { return item.get("from") != nil }) {
 		return false
@@ -27,16 +27,16 @@ func (r *reader) listFrom(root *node, noun, kind string, translate func(*manifes
 			items = append(items, item)
 			continue
 		}
-		found, _ := r.strimzi(from, kind)
-		for _, one := range r.ofCluster(found, r.kafkaOf(root, item), from, noun) {
-			m := &manifest{own: item}
-			translate(m, one)
-			r.without(m, from)
-			if name := (&node{entries: m.entries}).get("name"); name == nil || !strings.HasPrefix(name.text, "__") { // Kafka makes its own
-				own := item.clone().beside(m.entries)
-				own.at = one.at
-				own.drop("from")
-				items = append(items, own)
+		found, _ := r.loadStrimziResources(from, kind)
+		for _, resource := range r.filterByCluster(found, r.kafkaResourceOf(root, item), from, noun) {
+			m := &manifestImport{scenarioNode: item}
+			translate(m, resource)
+			r.reportUnmodelledKeys(m, from)
+			if name := (&node{entries: m.entries}).get("name"); name == nil || !strings.HasPrefix(name.text, "__") { // skip Kafka's internal topics
+				merged := item.clone().withDefaults(m.entries)
+				merged.pos = resource.pos
+				merged.deleteKeys("from")
+				items = append(items, merged)
 			}
 		}
 	}
@@ -44,12 +44,12 @@ func (r *reader) listFrom(root *node, noun, kind string, translate func(*manifes
 	return true
 }
 
-// kafkaTopic translates a KafkaTopic.
-func (m *manifest) kafkaTopic(n *node) {
-	name := n.below("metadata", "name")
+// translateKafkaTopic translates a Strimzi KafkaTopic resource.
+func (m *manifestImport) translateKafkaTopic(n *node) {
+	name := n.getPath("metadata", "name")
 	if spec := n.get("spec"); spec != nil {
-		m.each(spec, "spec.", map[string]part{
-			"topicName": func(n *node) { name = n }, "partitions": m.as("partitions"), "replicas": m.as("replication_factor"), "config": m.settings,
+		m.handleKeys(spec, "spec.", map[string]keyHandler{
+			"topicName": func(n *node) { name = n }, "partitions": m.copyAs("partitions"), "replicas": m.copyAs("replication_factor"), "config": m.copyConfig,
 		})
 	}
 	if name != nil {
@@ -57,57 +57,60 @@ func (m *manifest) kafkaTopic(n *node) {
 	}
 }
 
-// kafkaOf is the Kafka that the cluster of a topic is read from; nil where it is read from none.
-func (r *reader) kafkaOf(root, topic *node) *node {
+// kafkaResourceOf returns the Kafka resource from which a topic's cluster is imported, or nil if
+// the cluster is not imported.
+func (r *parser) kafkaResourceOf(root, topic *node) *node {
 	for _, c := range clusterNodes(root) {
-		if of := topic.get("cluster"); c.key != "" && !of.is(c.key) || c.value.get("from") == nil {
+		if clusterName := topic.get("cluster"); c.key != "" && !clusterName.hasText(c.key) || c.value.get("from") == nil {
 			continue
 		}
-		problems, lacking := len(r.problems), r.lacking
-		found, _ := r.strimzi(c.value.get("from"), "Kafka", "KafkaNodePool")
-		r.problems, r.lacking = r.problems[:problems], lacking // they are told where the cluster is read
-		kafka, _ := ofKafka(found, c.key)
+		problems, importFailed := len(r.problems), r.importFailed
+		found, _ := r.loadStrimziResources(c.value.get("from"), "Kafka", "KafkaNodePool")
+		r.problems, r.importFailed = r.problems[:problems], importFailed // importStrimziCluster reports these problems
+		kafka, _ := selectKafkaResource(found, c.key)
 		return kafka
 	}
 	return nil
 }
 
-// ofCluster are those of topics, or of users, that belong to a Kafka, by their label as node pools do, and by
-// their namespace where that tells several of one name apart. An operator may watch another
-// namespace than its own.
-func (r *reader) ofCluster(topics []*node, kafka, from *node, noun string) []*node {
+// filterByCluster returns the topics or users whose strimzi.io/cluster label matches the Kafka
+// resource. It also filters by namespace, unless that would leave nothing, because an operator may
+// watch another namespace than its own.
+func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string) []*node {
 	var clusters []string
 	for _, topic := range topics {
-		if of := topic.cluster(); of != "" && !slices.Contains(clusters, of) {
-			clusters = append(clusters, of)
+		if name := topic.strimziClusterLabel(); name != "" && !slices.Contains(clusters, name) {
+			clusters = append(clusters, name)
 		}
 	}
-	at := from.at
-	at.within = from.text
-	if kafka == nil || kafka.named() == "" {
+	pos := from.pos
+	pos.importedFrom = from.text
+	if kafka == nil || kafka.resourceName() == "" {
 		if len(clusters) > 1 {
-			r.doubts = append(r.doubts, note{at, fmt.Sprintf("the %ss are of several clusters (%s), and all are simulated in one; keep those of one, or write cluster: {from: …} with its Kafka", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
+			r.caveats = append(r.caveats, note{pos, fmt.Sprintf("the %ss are of several clusters (%s), and all are simulated in one; keep those of one, or write cluster: {from: …} with its Kafka", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
 		}
 		return topics
 	}
-	namespace := textOf(kafka.below("metadata", "namespace"))
-	mine := func(topic *node) bool { return topic.cluster() == "" || topic.cluster() == kafka.named() }
-	here := func(topic *node) bool {
-		of := textOf(topic.below("metadata", "namespace"))
-		return mine(topic) && (of == "" || namespace == "" || of == namespace)
+	namespace := textOrEmpty(kafka.getPath("metadata", "namespace"))
+	inSameCluster := func(topic *node) bool {
+		return topic.strimziClusterLabel() == "" || topic.strimziClusterLabel() == kafka.resourceName()
 	}
-	if !slices.ContainsFunc(topics, here) {
-		here = mine
+	belongs := func(topic *node) bool {
+		name := textOrEmpty(topic.getPath("metadata", "namespace"))
+		return inSameCluster(topic) && (name == "" || namespace == "" || name == namespace)
 	}
-	if !slices.ContainsFunc(topics, here) {
+	if !slices.ContainsFunc(topics, belongs) {
+		belongs = inSameCluster
+	}
+	if !slices.ContainsFunc(topics, belongs) {
 		if len(topics) > 0 {
-			r.doubts = append(r.doubts, note{at, fmt.Sprintf("the %ss are of the cluster %s, and are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), kafka.named())})
+			r.caveats = append(r.caveats, note{pos, fmt.Sprintf("the %ss are of the cluster %s, and are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), kafka.resourceName())})
 		}
 		return topics
 	}
-	own := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !here(topic) })
-	if others := len(topics) - len(own); others > 0 {
-		r.notes = append(r.notes, note{at, fmt.Sprintf("left out: %s of other clusters than %s", quantity.FormatCount(others, noun), kafka.named())})
+	selected := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !belongs(topic) })
+	if others := len(topics) - len(selected); others > 0 {
+		r.notes = append(r.notes, note{pos, fmt.Sprintf("left out: %s of other clusters than %s", quantity.FormatCount(others, noun), kafka.resourceName())})
 	}
-	return own
+	return selected
 }

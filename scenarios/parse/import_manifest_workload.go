@@ -7,38 +7,38 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// requested finds how much processor the pods of a group request and may use, in the Deployment or
-// StatefulSet that an autoscaler names, if that stands in the same file. Such a document may have
-// what the reader refuses, and is then left alone.
-func (r *reader) requested(m *manifest, file string, at place, source []byte, target *node) {
-	if m.gives("requests") || target == nil || target.get("name") == nil {
+// importWorkloadCPU imports the CPU requests and limits of the Deployment or StatefulSet that an
+// autoscaler targets, if it is in the same file. Documents that cannot be parsed are skipped.
+func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position, source []byte, target *node) {
+	if m.hasKey("requests") || target == nil || target.get("name") == nil {
 		return
 	}
 	anchors, aliases := regexp.MustCompile(`([:-] +)&\w+`), regexp.MustCompile(`([:-] +)\*(\w+)`)
-	for i, document := range documents(timeseries.Decode(source)) {
-		inner := &reader{file: file}
+	for i, document := range splitDocuments(timeseries.Decode(source)) {
+		inner := &parser{file: file}
 		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
-		root := loadYAML(inner, []byte(text), place{})
+		root := loadYAML(inner, []byte(text), position{})
 		if root == nil || len(inner.problems) > 0 || !root.isWorkload(target.get("name").text) {
 			continue
 		}
-		root.moveInto(file, document.above, at)
-		r.kept(file).keep(i, root)
-		r.processors(m, root)
+		root.relocate(file, document.lineOffset, pos)
+		r.importedFileByName(file).recordDocument(i, root)
+		r.sumContainerCPU(m, root)
 		return
 	}
 }
 
-// isWorkload reports whether a manifest runs the pods that an autoscaler scales.
+// isWorkload reports whether a manifest is a Deployment, StatefulSet or Rollout with the given
+// name.
 func (n *node) isWorkload(name string) bool {
 	kind, metadata := n.get("kind"), n.get("metadata")
 	return kind != nil && slices.Contains([]string{"Deployment", "StatefulSet", "Rollout"}, kind.text) &&
 		metadata != nil && metadata.get("name") != nil && metadata.get("name").text == name
 }
 
-// processors adds up what the containers of a pod request and may use. One without a request keeps
-// Kubernetes from scaling by cpu at all (calculatePodRequests in replica_calculator.go).
-func (r *reader) processors(m *manifest, workload *node) {
+// sumContainerCPU adds up the CPU requests and limits of a pod's containers. A container without a
+// request prevents Kubernetes from scaling on CPU (calculatePodRequests in replica_calculator.go).
+func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 	containers := workload
 	for _, key := range []string{"spec", "template", "spec", "containers"} {
 		if containers = containers.get(key); containers == nil {
@@ -47,13 +47,13 @@ func (r *reader) processors(m *manifest, workload *node) {
 	}
 	requests, limits, bounded := 0.0, 0.0, true
 	for _, c := range containers.items {
-		limit := c.processor("limits")
-		request := c.processor("requests")
-		if request == 0 { // the API server takes the limit
+		limit := c.containerCPU("limits")
+		request := c.containerCPU("requests")
+		if request == 0 { // Kubernetes defaults the request to the limit
 			request = limit
 		}
 		if request == 0 {
-			r.doubts = append(r.doubts, note{c.at, "this container has no cpu request: Kubernetes does not scale by cpu until it has one, and here the group is scaled all the same"})
+			r.caveats = append(r.caveats, note{c.pos, "this container has no cpu request: Kubernetes does not scale by cpu until it has one, and here the group is scaled all the same"})
 			return
 		}
 		requests, limits, bounded = requests+request, limits+limit, bounded && limit > 0
@@ -61,20 +61,20 @@ func (r *reader) processors(m *manifest, workload *node) {
 	if requests == 0 {
 		return
 	}
-	m.say("requests", plainNumberOf(requests), containers.at)
+	m.setText("requests", formatDecimal(requests), containers.pos)
 	if bounded {
-		m.say("limits", plainNumberOf(limits), containers.at)
+		m.setText("limits", formatDecimal(limits), containers.pos)
 	}
 }
 
-// processor is the cpu of a container's requests or limits; 0 without.
-func (n *node) processor(of string) float64 {
-	for _, key := range []string{"resources", of, "cpu"} {
+// containerCPU returns the cores in a container's requests or limits section, or 0 if unset.
+func (n *node) containerCPU(section string) float64 {
+	for _, key := range []string{"resources", section, "cpu"} {
 		if n = n.get(key); n == nil {
 			return 0
 		}
 	}
-	v, err := parseQuantity(n.text)
+	v, err := parseKubernetesQuantity(n.text)
 	if err != nil {
 		return 0
 	}

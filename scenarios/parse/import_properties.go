@@ -13,25 +13,25 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// A property is an entry of a .properties file, and the line that it begins in.
+// A property is an entry of a .properties file, with the number of its first line.
 type property struct {
 	name, value string
 	line        int
 }
 
-// EachProperty hands over the entries of a .properties file, as Kafka's tools read it.
-func EachProperty(source []byte, take func(name, value string, line int)) error {
+// EachProperty calls visit for each entry of a .properties file, parsed as Kafka's tools parse it.
+func EachProperty(source []byte, visit func(name, value string, line int)) error {
 	all, err := readProperties(source)
 	for _, p := range all {
-		take(p.name, p.value, p.line)
+		visit(p.name, p.value, p.line)
 	}
 	return err
 }
 
-// readProperties reads a file as java.util.Properties.load does, in whatever encoding it was
-// saved. Of a name that is there twice the last one counts.
+// readProperties parses a file like java.util.Properties.load, detecting its encoding. If a name
+// appears twice, the last value wins.
 func readProperties(source []byte) ([]property, error) {
-	if len(source) > yamltree.MaxSource {
+	if len(source) > yamltree.MaxSourceBytes {
 		return nil, fmt.Errorf("%d bytes; a file of settings has at most 1 MiB", len(source))
 	}
 	var all []property
@@ -41,7 +41,7 @@ func readProperties(source []byte) ([]property, error) {
 		if text == "" || text[0] == '#' || text[0] == '!' {
 			continue
 		}
-		for continued(text) {
+		for hasLineContinuation(text) {
 			text = text[:len(text)-1]
 			if i++; i == len(lines) {
 				break
@@ -50,8 +50,8 @@ func readProperties(source []byte) ([]property, error) {
 		}
 		exported := regexp.MustCompile(`^(export|declare -x)\s+`).FindString(text)
 		p := splitProperty(text[len(exported):])
-		if p.line = line; exported != "" || isVariable(p.name) {
-			p.value = unquoteVariable(p.value)
+		if p.line = line; exported != "" || isEnvVarName(p.name) {
+			p.value = unquoteEnvValue(p.value)
 		}
 		all = slices.DeleteFunc(all, func(before property) bool { return before.name == p.name })
 		if all = append(all, p); len(all) > maxSettings {
@@ -61,13 +61,12 @@ func readProperties(source []byte) ([]property, error) {
 	return all, nil
 }
 
-// continued reports whether the next line belongs to this one: it ends with a backslash that
-// no other escapes.
-func continued(line string) bool {
+// hasLineContinuation reports whether line ends with an unescaped backslash.
+func hasLineContinuation(line string) bool {
 	return (len(line)-len(strings.TrimRight(line, `\`)))%2 == 1
 }
 
-// splitProperty parts a name from its value: at the first =, : or blank that is not escaped.
+// splitProperty splits a line into name and value at the first unescaped =, : or whitespace.
 func splitProperty(line string) property {
 	end := 0
 	for end < len(line) && !strings.ContainsRune("=: \t\f", rune(line[end])) {
@@ -84,8 +83,8 @@ func splitProperty(line string) property {
 	return property{name: unescapeProperty(line[:end]), value: strings.TrimSpace(unescapeProperty(value))}
 }
 
-// unescapeProperty resolves \t, \n, \r, \f and \uXXXX; before any other character a
-// backslash means nothing.
+// unescapeProperty resolves \t, \n, \r, \f and \uXXXX. A backslash before any other character is
+// dropped.
 func unescapeProperty(text string) string {
 	if !strings.Contains(text, `\`) {
 		return text
@@ -101,7 +100,7 @@ func unescapeProperty(text string) string {
 				c = rune("\t\n\r\f"[at])
 			} else if c == 'u' && i+4 < len(runes) {
 				if code, err := strconv.ParseUint(string(runes[i+1:i+5]), 16, 16); err == nil {
-					out = append(out, uint16(code)) // perhaps half of a character
+					out = append(out, uint16(code)) // may be half of a surrogate pair
 					i += 4
 					continue
 				}
@@ -112,14 +111,14 @@ func unescapeProperty(text string) string {
 	return string(utf16.Decode(out))
 }
 
-// isVariable reports whether a name is one of an environment's, such as KAFKA_ACKS.
-func isVariable(name string) bool {
+// isEnvVarName reports whether name looks like an environment variable, such as KAFKA_ACKS.
+func isEnvVarName(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, func(c rune) bool { return c != '_' && (c < 'A' || c > 'Z') && (c < '0' || c > '9') })
 }
 
-// unquoteVariable is a variable's value as a shell takes it: without the quotes round it, or
-// without the comment behind it.
-func unquoteVariable(value string) string {
+// unquoteEnvValue returns the value of an environment variable as a shell would: without
+// surrounding quotes or a trailing comment.
+func unquoteEnvValue(value string) string {
 	if value != "" && (value[0] == '"' || value[0] == '\'') {
 		inner, _, _ := strings.Cut(value[1:], value[:1])
 		return inner
@@ -128,9 +127,9 @@ func unquoteVariable(value string) string {
 	return strings.TrimSpace(value)
 }
 
-// writeProperties writes settings as readProperties reads them: name=value, one a line, by
-// name.
-func writeProperties(settings map[string]string) string {
+// formatProperties returns settings as name=value lines, sorted by name, in a form that
+// readProperties can parse.
+func formatProperties(settings map[string]string) string {
 	if len(settings) == 0 {
 		return "# nothing that counts\n"
 	}

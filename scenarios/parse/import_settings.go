@@ -11,60 +11,61 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Settings are read in two steps. Here, before anything else is, every config: map takes in the
-// file that it names and loses what the models do not use, and what Kafka has as a setting and a
-// scenario as a key becomes that key. What is left is decoded where its owner is resolved.
+// Kafka settings are processed in two steps. This file contains the first: each config: map is
+// merged with the file that it refers to, settings that the models do not use are removed, and
+// settings that correspond to scenario keys are converted to those keys. The resolver then decodes
+// the remaining settings.
 
-// configForm is a config: map.
-func configForm(dst *value[[]scenario.Setting]) form {
-	f := settingsForm(dst)
-	of := f.schema
-	f.schema = func() *schema {
-		s := of()
-		file := textForm(new(value[string])).schema()
+// configDecoder decodes a config: map of Kafka settings.
+func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
+	f := settingsDecoder(dst)
+	baseSchema := f.schema
+	f.schema = func() *jsonSchema {
+		s := baseSchema()
+		file := stringDecoder(new(yamlValue[string])).schema()
 		file.Description = "a file with the settings, as applications and brokers have them; those beside it come first"
-		s.Properties = map[string]*schema{"file": file}
+		s.Properties = map[string]*jsonSchema{"file": file}
 		return s
 	}
 	return f
 }
 
-// settings prepares the config: maps of a scenario.
-func (r *reader) settings(root *node) {
-	brokers, topics := newJudge(kafkaconfig.BrokerScope), newJudge(kafkaconfig.TopicScope)
-	producers, consumers := newJudge(kafkaconfig.ProducerScope), newJudge(kafkaconfig.ConsumerScope)
+// preprocessSettings imports and filters all config: maps of a scenario.
+func (r *parser) preprocessSettings(root *node) {
+	brokers, topics := newSettingFilter(kafkaconfig.BrokerScope), newSettingFilter(kafkaconfig.TopicScope)
+	producers, consumers := newSettingFilter(kafkaconfig.ProducerScope), newSettingFilter(kafkaconfig.ConsumerScope)
 	clusters := clusterNodes(root)
 	for i := range clusters {
-		r.clusterFrom(clusters[i].value, clusters[i].key)
-		r.config(brokers, clusters[i].value, clusters[i].key)
+		r.importStrimziCluster(clusters[i].value, clusters[i].key)
+		r.preprocessConfig(brokers, clusters[i].value, clusters[i].key)
 		r.checkClusterValues(clusters[i].value.get("config"))
-		r.clusterKeys(clusters[i].value)
+		r.deriveClusterKeys(clusters[i].value)
 	}
-	r.listsFrom(root)
-	eachEntry(root.get("topics"), func(topic *node, name string) {
-		r.config(topics, topic, name)
-		r.compacted(name, topic.get("config"))
-		if i := slices.IndexFunc(clusters, func(c entry) bool { return c.key == "" || topic.get("cluster").is(c.key) }); i >= 0 {
-			topic.sizedBy(clusters[i].value.get("config"))
+	r.importTopicsAndUsers(root)
+	forEachListEntry(root.get("topics"), func(topic *node, name string) {
+		r.preprocessConfig(topics, topic, name)
+		r.applyCleanupPolicy(name, topic.get("config"))
+		if i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.key == "" || topic.get("cluster").hasText(c.key) }); i >= 0 {
+			topic.applyTopicSizeDefaults(clusters[i].value.get("config"))
 		}
 	})
 	for i := range clusters {
-		clusters[i].value.get("config").drop("num.partitions", "default.replication.factor")
+		clusters[i].value.get("config").deleteKeys("num.partitions", "default.replication.factor")
 	}
-	eachEntry(root.get("producers"), func(producer *node, name string) { r.config(producers, producer, name) })
-	eachEntry(root.get("consumers"), func(group *node, name string) {
-		r.framework(group)
-		r.config(consumers, group, name)
-		r.groupKeys(group)
+	forEachListEntry(root.get("producers"), func(producer *node, name string) { r.preprocessConfig(producers, producer, name) })
+	forEachListEntry(root.get("consumers"), func(group *node, name string) {
+		r.applyFrameworkDefaults(group)
+		r.preprocessConfig(consumers, group, name)
+		r.deriveGroupKeys(group)
 	})
 	r.listIgnored()
 }
 
-// clusterNodes are the clusters by name; a single one has none.
-func clusterNodes(root *node) []entry {
-	var all []entry
+// clusterNodes returns the scenario's clusters, keyed by name. A single cluster: has an empty key.
+func clusterNodes(root *node) []mapEntry {
+	var all []mapEntry
 	if one := root.get("cluster"); one != nil {
-		all = append(all, entry{value: one})
+		all = append(all, mapEntry{value: one})
 	}
 	if several := root.get("clusters"); several != nil {
 		all = append(all, several.entries...)
@@ -72,244 +73,247 @@ func clusterNodes(root *node) []entry {
 	return all
 }
 
-// eachEntry visits the entries of a list, and those that overrides have changed of the ones
-// that one entry stands for.
-func eachEntry(list *node, visit func(entry *node, name string)) {
+// forEachListEntry visits each entry of a list, and each individually overridden instance of an
+// entry that has a count.
+func forEachListEntry(list *node, visit func(entry *node, name string)) {
 	if list == nil {
 		return
 	}
 	for _, item := range list.items {
-		visit(item, item.nameOf())
-		for _, own := range item.own {
-			visit(own.entry, numbered(own.entry.nameOf(), own.number))
+		visit(item, item.entryName())
+		for _, overridden := range item.overriddenInstances {
+			visit(overridden.entry, instanceName(overridden.entry.entryName(), overridden.number))
 		}
 	}
 }
 
-// is reports whether a node, which may be nil, is this word.
-func (n *node) is(text string) bool { return n != nil && n.kind == scalarNode && n.text == text }
+// hasText reports whether n is a scalar with the given text. n may be nil.
+func (n *node) hasText(text string) bool { return n != nil && n.kind == scalarNode && n.text == text }
 
-// drop removes keys of a map, which may be nil.
-func (n *node) drop(keys ...string) {
+// deleteKeys removes keys from the map n, which may be nil.
+func (n *node) deleteKeys(keys ...string) {
 	if n != nil {
-		n.entries = slices.DeleteFunc(n.entries, func(e entry) bool { return slices.Contains(keys, e.key) })
+		n.entries = slices.DeleteFunc(n.entries, func(e mapEntry) bool { return slices.Contains(keys, e.key) })
 	}
 }
 
-// config prepares the config: map of one cluster, topic or client. What it says itself comes
-// before what its file says, and that before a manifest.
-func (r *reader) config(j judge, of *node, name string) {
-	config := of.get("config")
+// preprocessConfig merges and filters the config: map of one cluster, topic or client. Inline
+// settings take precedence over its file, and the file takes precedence over a manifest.
+func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string) {
+	config := owner.get("config")
 	if config == nil || config.kind != mapNode {
 		return
 	}
-	var entries, own, manifest []entry
+	var entries, inline, manifest []mapEntry
 	for _, e := range config.entries {
 		switch {
 		case e.key == "file":
-		case e.at.within != "":
+		case e.pos.importedFrom != "":
 			manifest = append(manifest, e)
 		default:
-			own = append(own, e)
+			inline = append(inline, e)
 		}
 	}
-	file, keep := r.configFile(j, of, name)
-	said := make(map[string]bool, len(config.entries))
-	for _, layer := range [][]entry{own, file, manifest} {
-		above := maps.Clone(said)
+	file, recordUsed := r.importConfigFile(filter, owner, name)
+	seen := make(map[string]bool, len(config.entries))
+	for _, layer := range [][]mapEntry{inline, file, manifest} {
+		higherLayers := maps.Clone(seen)
 		for _, e := range layer {
-			if said[e.key] || slices.ContainsFunc(kafkaconfig.LowerPrecedenceSynonyms(e.key), func(name string) bool { return above[name] }) {
+			if seen[e.key] || slices.ContainsFunc(kafkaconfig.LowerPrecedenceSynonyms(e.key), func(name string) bool { return higherLayers[name] }) {
 				continue
 			}
-			if said[e.key] = true; r.take(j, config, e) {
+			if seen[e.key] = true; r.acceptSetting(filter, config, e) {
 				entries = append(entries, e)
 			}
 		}
 	}
-	keep()
+	recordUsed()
 	config.entries = entries
 }
 
-// take reports whether a setting of a config: map is to be decoded, and notes it beside the others if not, or if it
-// becomes a key of the scenario.
-func (r *reader) take(j judge, config *node, e entry) bool {
-	switch c, unusable := j.classifyUnusable(e.key, e.value.text); {
+// acceptSetting reports whether an entry of a config: map should be decoded. Ignored settings, and
+// settings that become scenario keys, are recorded separately for listing.
+func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) bool {
+	switch c, unusable := filter.classifyUnusable(e.key, e.value.text); {
 	case unusable && e.value.kind == scalarNode:
-		r.ignore(j.place, config, e, c)
-	case e.value.kind != scalarNode || j.hasBearing(e.key, e.value.text, e.at.within != ""):
+		r.recordIgnored(filter.scope, config, e, c)
+	case e.value.kind != scalarNode || filter.affectsResults(e.key, e.value.text, e.pos.importedFrom != ""):
 		e.value.used = true
-		r.taken[e.key] = true
-		if _, modelled := kafkaconfig.FindRule(j.rules, e.key); !modelled && e.value.kind == scalarNode {
-			config.others = append(config.others, e.setting())
+		r.acceptedSettings[e.key] = true
+		if _, modelled := kafkaconfig.FindRule(filter.rules, e.key); !modelled && e.value.kind == scalarNode {
+			config.extraSettings = append(config.extraSettings, e.toSetting())
 		}
 		return true
-	case j.place.Recognizes(e.key):
-		r.ignore(j.place, config, e, j.place.Classify(e.key, e.value.text))
+	case filter.scope.Recognizes(e.key):
+		r.recordIgnored(filter.scope, config, e, filter.scope.Classify(e.key, e.value.text))
 	default:
-		r.suspect(e.at, "%s is not a %s setting of Kafka 4.3 and is ignored", e.key, j.place)
+		r.addCaveat(e.pos, "%s is not a %s setting of Kafka 4.3 and is ignored", e.key, filter.scope)
 	}
 	return false
 }
 
-// frameworkNamed is that of a group's framework key.
-func frameworkNamed(name string) framework {
+// frameworkByName returns the framework that a group's framework key selects.
+func frameworkByName(name string) framework {
 	switch name {
 	case "streams":
 		return kafkaStreams()
 	case "connect":
-		return connect()
+		return kafkaConnect()
 	case "spring":
 		return springBoot()
 	}
 	return framework{}
 }
 
-// framework gives a group what the framework of its members sets by itself. Whatever the scenario or a file says comes before it.
-func (r *reader) framework(group *node) {
-	named := group.get("framework")
-	if named == nil || named.kind != scalarNode {
+// applyFrameworkDefaults adds the defaults of a group's framework to its config. Settings from the
+// scenario or a file take precedence.
+func (r *parser) applyFrameworkDefaults(group *node) {
+	key := group.get("framework")
+	if key == nil || key.kind != scalarNode {
 		return
 	}
-	of := frameworkNamed(named.text)
-	if group.get("client").is("franz-go") {
-		r.problem(named.at, "framework: %s has clients of Java; remove client: franz-go", named.text)
+	selected := frameworkByName(key.text)
+	if group.get("client").hasText("franz-go") {
+		r.errorf(key.pos, "framework: %s has clients of Java; remove client: franz-go", key.text)
 		return
 	}
 	config := group.get("config")
 	if config == nil {
-		config = &node{kind: mapNode, at: named.at}
-		group.entries = append(group.entries, entry{"config", named.at, config})
+		config = &node{kind: mapNode, pos: key.pos}
+		group.entries = append(group.entries, mapEntry{"config", key.pos, config})
 	}
-	at := named.at
-	at.within, at.by = of.name, of.name
-	for _, h := range of.byItself(kafkaconfig.ConsumerScope, nil) {
-		if h.kafka == "partition.assignment.strategy" && group.get("protocol") != nil {
+	pos := key.pos
+	pos.importedFrom, pos.framework = selected.name, selected.name
+	for _, h := range selected.addDefaults(kafkaconfig.ConsumerScope, nil) {
+		if h.kafkaName == "partition.assignment.strategy" && group.get("protocol") != nil {
 			continue
 		}
-		config.entries = append(config.entries, entry{h.kafka, at, &node{kind: scalarNode, at: at, text: h.value}})
+		config.entries = append(config.entries, mapEntry{h.kafkaName, pos, &node{kind: scalarNode, pos: pos, text: h.value}})
 	}
 }
 
-// suspect notes once that a file may mean something else than what is simulated.
-func (r *reader) suspect(at place, format string, args ...any) {
-	n := note{at, fmt.Sprintf(format, args...)}
-	if !slices.ContainsFunc(r.doubts, func(said note) bool { return said.text == n.text && said.at.within == at.within }) {
-		r.doubts = append(r.doubts, n)
+// addCaveat records, once, a warning that the simulation may differ from what a file specifies.
+func (r *parser) addCaveat(pos position, format string, args ...any) {
+	n := note{pos, fmt.Sprintf(format, args...)}
+	if !slices.ContainsFunc(r.caveats, func(existing note) bool {
+		return existing.text == n.text && existing.pos.importedFrom == pos.importedFrom
+	}) {
+		r.caveats = append(r.caveats, n)
 	}
 }
 
-// otherFile reads the file that stands under a key, or reports why it cannot. What depends on
-// it is then not judged.
-func (r *reader) otherFile(key string, from *node) (name string, source []byte, ok bool) {
-	defer func() { r.lacking = r.lacking || !ok }()
-	var named value[string]
-	textForm(&named).read(r, key, from)
+// readReferencedFile reads the file named by the value of a key. On failure it reports a problem
+// and sets importFailed, which skips further validation.
+func (r *parser) readReferencedFile(key string, from *node) (name string, source []byte, ok bool) {
+	defer func() { r.importFailed = r.importFailed || !ok }()
+	var fileName yamlValue[string]
+	stringDecoder(&fileName).decode(r, key, from)
 	switch {
-	case !named.known:
+	case !fileName.valid:
 		return "", nil, false
-	case r.read == nil:
-		r.problem(from.at, "%s: %s cannot be read where the scenario has no place of its own; write here what it says", key, quantity.Quote(named.is))
+	case r.readFile == nil:
+		r.errorf(from.pos, "%s: %s cannot be read where the scenario has no place of its own; write here what it says", key, quantity.Quote(fileName.val))
 		return "", nil, false
 	}
-	source, err := r.read(named.is)
+	source, err := r.readFile(fileName.val)
 	if err != nil {
-		r.problem(from.at, "%s: %v", key, err)
+		r.errorf(from.pos, "%s: %v", key, err)
 	}
-	return named.is, source, err == nil
+	return fileName.val, source, err == nil
 }
 
-// sizedBy gives a topic without a number of partitions or replicas what its cluster's config
-// has for such topics. One from a manifest has Kafka's default else, which is 1.
-func (n *node) sizedBy(config *node) {
+// applyTopicSizeDefaults fills in a topic's missing partition count and replication factor from the
+// cluster's config. A topic from a manifest falls back to Kafka's default of 1.
+func (n *node) applyTopicSizeDefaults(config *node) {
 	if n.kind != mapNode || n.get("assignment") != nil {
 		return
 	}
 	for _, pair := range [][2]string{{"partitions", "num.partitions"}, {"replication_factor", "default.replication.factor"}} {
-		number := &node{at: n.at, text: "1"}
+		number := &node{pos: n.pos, text: "1"}
 		if config != nil && config.get(pair[1]) != nil {
 			number = config.get(pair[1])
-		} else if n.at.within == "" {
+		} else if n.pos.importedFrom == "" {
 			continue
 		}
 		if n.get(pair[0]) == nil {
-			n.entries = append(n.entries, entry{pair[0], number.at, &node{kind: scalarNode, at: number.at, text: strings.TrimSpace(number.text)}})
+			n.entries = append(n.entries, mapEntry{pair[0], number.pos, &node{kind: scalarNode, pos: number.pos, text: strings.TrimSpace(number.text)}})
 		}
 	}
 }
 
-// compacted gives a topic whose log is compacted what that means for its length: where nothing
-// is deleted as well, it is kept for ever. Compaction itself is not modelled.
-func (r *reader) compacted(name string, config *node) {
+// applyCleanupPolicy translates a topic's cleanup.policy. A topic that is only compacted gets
+// unlimited retention. Compaction itself is not modelled.
+func (r *parser) applyCleanupPolicy(name string, config *node) {
 	if config == nil || config.get("cleanup.policy") == nil {
 		return
 	}
 	policy := config.get("cleanup.policy")
-	config.drop("cleanup.policy")
-	compact, keep := false, true
+	config.deleteKeys("cleanup.policy")
+	compact, keepForever := false, true
 	for word := range strings.SplitSeq(strings.Trim(policy.text, "[]"), ",") {
 		switch strings.TrimSpace(word) {
 		case "compact":
 			compact = true
 		case "delete":
-			keep = false
+			keepForever = false
 		default:
-			r.problem(policy.at, "cleanup.policy: %s is not a value of it; it must be delete, compact, or both with a comma", quantity.Quote(policy.text))
+			r.errorf(policy.pos, "cleanup.policy: %s is not a value of it; it must be delete, compact, or both with a comma", quantity.Quote(policy.text))
 			return
 		}
 	}
 	if compact {
-		r.compactedTopics = append(r.compactedTopics, compactedTopic{name, config, policy.at})
+		r.compactedTopics = append(r.compactedTopics, compactedTopic{name, config, policy.pos})
 	}
-	if compact && keep {
-		config.drop("retention.ms", "retention.bytes")
+	if compact && keepForever {
+		config.deleteKeys("retention.ms", "retention.bytes")
 		for _, name := range []string{"retention.ms", "retention.bytes"} {
-			config.entries = append(config.entries, entry{name, policy.at, &node{kind: scalarNode, at: policy.at, text: "-1"}})
+			config.entries = append(config.entries, mapEntry{name, policy.pos, &node{kind: scalarNode, pos: policy.pos, text: "-1"}})
 		}
 	}
 }
 
-// groupKeys turns settings of a group's members into the keys that a scenario has for them,
-// where it does not give these itself.
-func (r *reader) groupKeys(group *node) {
+// deriveGroupKeys converts consumer settings into the group keys protocol, delivery and commit,
+// unless the scenario already sets those keys.
+func (r *parser) deriveGroupKeys(group *node) {
 	config := group.get("config")
 	if config == nil || group.kind != mapNode {
 		return
 	}
 	protocol, commit := group.get("protocol"), group.get("commit")
-	add := func(key, text string, at place) {
-		group.entries = append(group.entries, entry{key, at, &node{kind: scalarNode, at: at, text: text}})
+	add := func(key, text string, pos position) {
+		group.entries = append(group.entries, mapEntry{key, pos, &node{kind: scalarNode, pos: pos, text: text}})
 	}
-	switch asked := config.get("group.protocol"); {
-	case asked == nil, asked.at.within != "" && protocol != nil: // what the scenario says comes before a file
-	case strings.EqualFold(asked.text, "consumer") && protocol == nil:
-		add("protocol", "consumer", asked.at)
-	case strings.EqualFold(asked.text, "consumer") != protocol.is("consumer"):
-		r.problem(asked.at, "group.protocol is %s, and protocol: says %s; write group.protocol: classic for eager and cooperative", quantity.Quote(asked.text), quantity.Quote(protocol.text))
+	switch groupProtocol := config.get("group.protocol"); {
+	case groupProtocol == nil, groupProtocol.pos.importedFrom != "" && protocol != nil: // the scenario takes precedence over an imported file
+	case strings.EqualFold(groupProtocol.text, "consumer") && protocol == nil:
+		add("protocol", "consumer", groupProtocol.pos)
+	case strings.EqualFold(groupProtocol.text, "consumer") != protocol.hasText("consumer"):
+		r.errorf(groupProtocol.pos, "group.protocol is %s, and protocol: says %s; write group.protocol: classic for eager and cooperative", quantity.Quote(groupProtocol.text), quantity.Quote(protocol.text))
 	}
 	if strategy := config.get("partition.assignment.strategy"); strategy != nil && group.get("protocol") == nil {
 		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.text); {
-		case err != nil: // it is said where the setting is decoded
+		case err != nil: // reported when the setting is decoded
 		case eager:
-			add("protocol", "eager", strategy.at)
+			add("protocol", "eager", strategy.pos)
 		default:
-			add("protocol", "cooperative", strategy.at)
+			add("protocol", "cooperative", strategy.pos)
 		}
 	}
-	switch promise := config.get("processing.guarantee"); {
-	case promise == nil || group.get("delivery") != nil || strings.EqualFold(promise.text, "at_least_once"):
+	switch guarantee := config.get("processing.guarantee"); {
+	case guarantee == nil || group.get("delivery") != nil || strings.EqualFold(guarantee.text, "at_least_once"):
 	case group.get("forward") == nil:
-		r.suspect(promise.at, "processing.guarantee: exactly once is a promise about what a group writes, and the scenario does not say where; add forward: TOPIC, else at_least_once is simulated")
+		r.addCaveat(guarantee.pos, "processing.guarantee: exactly once is a promise about what a group writes, and the scenario does not say where; add forward: TOPIC, else at_least_once is simulated")
 	default:
-		add("delivery", "exactly_once", promise.at)
+		add("delivery", "exactly_once", guarantee.pos)
 	}
 	delivery := group.get("delivery")
-	switch automatic := config.get("enable.auto.commit"); {
-	case delivery != nil && !delivery.is("at_least_once"): // which says when offsets are committed
-	case automatic == nil || !strings.EqualFold(automatic.text, "false") || group.get("state") != nil:
+	switch autoCommit := config.get("enable.auto.commit"); {
+	case delivery != nil && !delivery.hasText("at_least_once"): // the delivery guarantee already determines when offsets are committed
+	case autoCommit == nil || !strings.EqualFold(autoCommit.text, "false") || group.get("state") != nil:
 	case commit == nil:
-		add("commit", "after_each_poll", automatic.at)
-	case commit.is("after_processing") && automatic.at.within == "": // what the scenario says comes before a file
-		r.problem(automatic.at, "enable.auto.commit is false, and commit: after_processing is what members do where it is true; write commit: after_each_poll, or keep one")
+		add("commit", "after_each_poll", autoCommit.pos)
+	case commit.hasText("after_processing") && autoCommit.pos.importedFrom == "": // a conflict is an error only if the setting is not imported
+		r.errorf(autoCommit.pos, "enable.auto.commit is false, and commit: after_processing is what members do where it is true; write commit: after_each_poll, or keep one")
 	}
-	config.drop("group.protocol", "enable.auto.commit", "processing.guarantee")
+	config.deleteKeys("group.protocol", "enable.auto.commit", "processing.guarantee")
 }

@@ -10,28 +10,29 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func allPlaces() []kafkaconfig.Scope {
+func allScopes() []kafkaconfig.Scope {
 	return []kafkaconfig.Scope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope}
 }
 
-// tablesOf returns, for each name, the tables that classify it.
-func tablesOf(place kafkaconfig.Scope) map[string][]string {
+// classificationTables returns, for each setting of a scope, the names of the tables that classify
+// it.
+func classificationTables(scope kafkaconfig.Scope) map[string][]string {
 	tables := make(map[string][]string)
-	used := newJudge(place).used
+	used := newSettingFilter(scope).modelledSettings
 	slices.Sort(used)
 	for _, name := range slices.Compact(used) { // log.flush.scheduler.interval.ms has two rules
 		tables[name] = append(tables[name], "modelled")
 	}
-	for _, u := range place.Table().Rejected() {
+	for _, u := range scope.Table().Rejected() {
 		tables[u.Name] = append(tables[u.Name], "rejected")
 	}
 	for _, g := range kafkaconfig.HarmlessGroups() {
-		for e := range g.Entries(place) {
+		for e := range g.Entries(scope) {
 			tables[e.Name] = append(tables[e.Name], "harmless")
 		}
 	}
 	for _, g := range kafkaconfig.UnmodelledGroups() {
-		for e := range g.Entries(place) {
+		for e := range g.Entries(scope) {
 			tables[e.Name] = append(tables[e.Name], "not modelled")
 		}
 	}
@@ -40,28 +41,28 @@ func tablesOf(place kafkaconfig.Scope) map[string][]string {
 
 func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 	t.Parallel()
-	list, err := settingsFiles("kafka-4.3-names.txt")
+	list, err := readSettingsTestdata("kafka-4.3-names.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	checked := 0
-	for _, place := range allPlaces() {
+	for _, scope := range allScopes() {
 		for line := range strings.Lines(string(list)) {
-			if name, is := strings.CutPrefix(strings.TrimSpace(line), place.String()+" "); is {
-				if checked++; !place.Defines(name) {
-					t.Errorf("the %s setting %s is missing from the known names", place, name)
+			if name, ok := strings.CutPrefix(strings.TrimSpace(line), scope.String()+" "); ok {
+				if checked++; !scope.Defines(name) {
+					t.Errorf("the %s setting %s is missing from the known names", scope, name)
 				}
 			}
 		}
-		tables := tablesOf(place)
-		for name := range strings.FieldsSeq(place.Table().Names) {
+		tables := classificationTables(scope)
+		for name := range strings.FieldsSeq(scope.Table().SettingNames) {
 			if len(tables[name]) != 1 {
-				t.Errorf("the %s setting %s is in the tables %q, want exactly one", place, name, tables[name])
+				t.Errorf("the %s setting %s is in the tables %q, want exactly one", scope, name, tables[name])
 			}
 		}
 		for name, in := range tables {
-			if !place.Defines(name) && in[0] != "modelled" { // quotas and ZooKeeper's settings are modelled too
-				t.Errorf("%s is listed as %s, but Kafka has no such %s setting", name, in[0], place)
+			if !scope.Defines(name) && in[0] != "modelled" { // quotas and ZooKeeper settings are modelled, although Kafka 4.3 does not define them here
+				t.Errorf("%s is listed as %s, but Kafka has no such %s setting", name, in[0], scope)
 			}
 		}
 	}
@@ -70,35 +71,36 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 	}
 }
 
-// withConfig parses the small scenario with settings in the config: map of a place.
-func withConfig(t *testing.T, place kafkaconfig.Scope, config string) *scenario.Spec {
+// parseWithConfig parses smallScenario with the given settings in the config: map of a scope.
+func parseWithConfig(t *testing.T, scope kafkaconfig.Scope, config string) *scenario.Spec {
 	t.Helper()
-	anchor := [...]string{kafkaconfig.BrokerScope: "brokers: 3,", kafkaconfig.TopicScope: "partitions:", kafkaconfig.ProducerScope: "rate: 10/s,", kafkaconfig.ConsumerScope: "members: 2,"}[place]
-	return mustParse(t, strings.Replace(small, anchor, "config: {"+config+"}, "+anchor, 1))
+	anchor := [...]string{kafkaconfig.BrokerScope: "brokers: 3,", kafkaconfig.TopicScope: "partitions:", kafkaconfig.ProducerScope: "rate: 10/s,", kafkaconfig.ConsumerScope: "members: 2,"}[scope]
+	return mustParse(t, strings.Replace(smallScenario, anchor, "config: {"+config+"}, "+anchor, 1))
 }
 
 func TestAssumedValuesGiveNoWarning(t *testing.T) {
 	t.Parallel()
-	for _, place := range allPlaces() {
+	for _, scope := range allScopes() {
 		var settings []string
-		for _, u := range place.Table().Rejected() {
+		for _, u := range scope.Table().Rejected() {
 			settings = append(settings, fmt.Sprintf("%s: %q", u.Name, u.Default))
 		}
 		for _, g := range kafkaconfig.UnmodelledGroups() {
-			for e := range g.Entries(place) {
-				if value, _, _ := strings.Cut(e.Assumed, "|"); value != "" {
+			for e := range g.Entries(scope) {
+				if value, _, _ := strings.Cut(e.AssumedValues, "|"); value != "" {
 					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, strings.TrimSuffix(value, "+")))
 				}
 			}
 		}
-		if doubts := withConfig(t, place, strings.Join(settings, ", ")).Doubts(); len(doubts) > 0 {
-			t.Errorf("%s: %q", place, doubts)
+		if caveats := parseWithConfig(t, scope, strings.Join(settings, ", ")).AmbiguityWarnings(); len(caveats) > 0 {
+			t.Errorf("%s: %q", scope, caveats)
 		}
 	}
 }
 
-// otherValue returns a valid value that the models do not assume.
-func otherValue(e kafkaconfig.CatalogEntry) string {
+// nonAssumedValue returns a valid value of a setting that differs from the value that the models
+// assume.
+func nonAssumedValue(e kafkaconfig.CatalogEntry) string {
 	candidates := strings.FieldsFunc(e.ValueType, func(c rune) bool { return strings.ContainsRune("(,)", c) })
 	for _, value := range append(candidates, "0", "7", "true", "false", "/a,/b") {
 		if kafkaconfig.UnmetRequirement(e.ValueType, value) == "" && !e.IsAssumed(value) {
@@ -109,39 +111,39 @@ func otherValue(e kafkaconfig.CatalogEntry) string {
 }
 
 // No limit on the number or the length of warnings may hide a setting or its effect.
-func TestEveryUnmodelledSettingIsNamedBeforeTheResult(t *testing.T) {
+func TestEveryUnmodelledSettingGetsCaveat(t *testing.T) {
 	t.Parallel()
-	for _, place := range allPlaces() {
+	for _, scope := range allScopes() {
 		var settings []string
 		want := make(map[string]string)
 		for _, g := range kafkaconfig.UnmodelledGroups() {
-			for e := range g.Entries(place) {
+			for e := range g.Entries(scope) {
 				if !g.CompactedOnly {
-					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, otherValue(e)))
-					want[e.Name+"="+otherValue(e)] = g.Reason
+					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, nonAssumedValue(e)))
+					want[e.Name+"="+nonAssumedValue(e)] = g.Reason
 				}
 			}
 		}
-		doubts := withConfig(t, place, strings.Join(settings, ", ")).Doubts()
+		caveats := parseWithConfig(t, scope, strings.Join(settings, ", ")).AmbiguityWarnings()
 		for setting, reason := range want {
-			if !slices.ContainsFunc(doubts, func(d string) bool {
+			if !slices.ContainsFunc(caveats, func(d string) bool {
 				return strings.Contains(d, setting) && strings.HasSuffix(d, "not modelled. "+reason)
 			}) {
-				t.Errorf("no warning of the %s setting %s", place, setting)
+				t.Errorf("no warning of the %s setting %s", scope, setting)
 			}
 		}
 	}
 }
 
-func TestWarningsOfSettings(t *testing.T) {
+func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		place        kafkaconfig.Scope
-		config, want string // want is part of the only warning before the result; "": there is none
+		scope        kafkaconfig.Scope
+		config, want string // want is a substring of the only caveat; "" if none is expected
 	}{
 		{kafkaconfig.BrokerScope, "socket.send.buffer.bytes: 8388608, replica.socket.receive.buffer.bytes: -1", "socket.send.buffer.bytes=8388608 and replica.socket.receive.buffer.bytes=-1 are not modelled"},
 		{kafkaconfig.ConsumerScope, "receive.buffer.bytes: 8388608", "64 KiB"},
-		{kafkaconfig.ConsumerScope, "socket.receive.buffer.bytes: 8388608", "socket.receive.buffer.bytes=8388608 is not modelled"}, // librdkafka
+		{kafkaconfig.ConsumerScope, "socket.receive.buffer.bytes: 8388608", "socket.receive.buffer.bytes=8388608 is not modelled"}, // the librdkafka name of the setting
 		{kafkaconfig.ConsumerScope, "client.rack: eu-1a", "client.rack=eu-1a is not modelled"},
 		{kafkaconfig.ConsumerScope, "group.protocol: share", "group.protocol=share is not modelled"},
 		{kafkaconfig.ConsumerScope, "group.protocol: banana", "group.protocol=banana is invalid. The value must be classic or consumer"},
@@ -166,15 +168,15 @@ func TestWarningsOfSettings(t *testing.T) {
 		{kafkaconfig.BrokerScope, "listener.name.external.plain.sasl.jaas.config: x, confluent.metrics.enable: true", ""},
 		{kafkaconfig.BrokerScope, "confluent.tier.enable: true", "confluent.tier.enable is not modelled"},
 	} {
-		doubts := withConfig(t, c.place, c.config).Doubts()
-		if c.want == "" && len(doubts) > 0 || c.want != "" && (len(doubts) != 1 || !strings.Contains(doubts[0], c.want)) {
-			t.Errorf("%s: %q, want %q", c.config, doubts, c.want)
+		caveats := parseWithConfig(t, c.scope, c.config).AmbiguityWarnings()
+		if c.want == "" && len(caveats) > 0 || c.want != "" && (len(caveats) != 1 || !strings.Contains(caveats[0], c.want)) {
+			t.Errorf("%s: %q, want %q", c.config, caveats, c.want)
 		}
 	}
 }
 
 // The warning does not depend on where the setting is written, on the client, or on the group's own protocol key.
-func TestWarningsOfSettingsFromEverySource(t *testing.T) {
+func TestSettingWarningsDoNotDependOnSource(t *testing.T) {
 	t.Parallel()
 	for _, setting := range []string{"group.protocol=banana", "group.protocol=share", "receive.buffer.bytes=8388608", "client.rack=a"} {
 		files := map[string]string{
@@ -186,12 +188,12 @@ func TestWarningsOfSettingsFromEverySource(t *testing.T) {
 		configs := []string{strings.Replace(setting, "=", ": ", 1), "file: plain.properties", "file: spring.properties", "file: quarkus.properties", "file: streams.properties", ""}
 		for _, keys := range []string{"", "protocol: cooperative,", "protocol: consumer,", "client: franz-go,"} {
 			for _, config := range configs {
-				source, set := strings.Replace(small, "members: 2,", "members: 2, "+keys+" config: {"+config+"},", 1), []scenario.Override(nil)
+				source, set := strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+" config: {"+config+"},", 1), []scenario.Override(nil)
 				if config == "" {
-					set = overrides(t, "consumers."+mustParse(t, small).Groups[0].Name+".config."+setting)
+					set = mustParseOverrides(t, "consumers."+mustParse(t, smallScenario).Groups[0].Name+".config."+setting)
 				}
-				s, problems := withFiles(source, files, set...)
-				if len(problems) > 0 || !strings.Contains(strings.Join(s.Doubts(), "\n"), setting+" is ") {
+				s, problems := parseWithFiles(source, files, set...)
+				if len(problems) > 0 || !strings.Contains(strings.Join(s.AmbiguityWarnings(), "\n"), setting+" is ") {
 					t.Errorf("%s with %q and {%s} is not reported; problems: %v", setting, keys, config, problems)
 				}
 			}
@@ -199,7 +201,7 @@ func TestWarningsOfSettingsFromEverySource(t *testing.T) {
 	}
 }
 
-func TestCompactionIsReportedBeforeTheResult(t *testing.T) {
+func TestCompactedTopicGetsCaveat(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: compacted
 duration: 7 d
@@ -207,20 +209,20 @@ cluster: {brokers: 3, hardware: {profile: m7g.xlarge, disk: 100 GB}}
 topics: [{name: positions, partitions: 6, replication_factor: 3, config: {cleanup.policy: compact, min.cleanable.dirty.ratio: 0.1}}]
 producers: [{name: tracker, topic: positions, rate: 1000/s, record_size: 500 B, keys: {count: 10000}}]
 `
-	doubts := strings.Join(mustParse(t, source).Doubts(), "\n")
+	caveats := strings.Join(mustParse(t, source).AmbiguityWarnings(), "\n")
 	for _, want := range []string{"topic positions keeps", "Disk usage, the risk of a full disk and the resulting losses are overestimated", "re-replication time", "min.cleanable.dirty.ratio=0.1"} {
-		if !strings.Contains(doubts, want) {
-			t.Errorf("%q is missing from %s", want, doubts)
+		if !strings.Contains(caveats, want) {
+			t.Errorf("%q is missing from %s", want, caveats)
 		}
 	}
-	doubts = strings.Join(mustParse(t, strings.Replace(source, ", disk: 100 GB", "", 1)).Doubts(), "\n")
-	if !strings.Contains(doubts, "re-replication time") || strings.Contains(doubts, "full disk") {
-		t.Errorf("without a disk size: %s", doubts)
+	caveats = strings.Join(mustParse(t, strings.Replace(source, ", disk: 100 GB", "", 1)).AmbiguityWarnings(), "\n")
+	if !strings.Contains(caveats, "re-replication time") || strings.Contains(caveats, "full disk") {
+		t.Errorf("without a disk size: %s", caveats)
 	}
 }
 
-// Retention keeps at most 8 GiB, a segment of 1 GiB and 0.5 GB between two checks: 95% of the disk. A minute of
-// deleted files adds 3 GB.
+// Retention keeps at most 8 GiB, plus a 1 GiB segment, plus 0.5 GB between two checks, which is 95
+// % of the disk. Keeping deleted files for a minute adds 3 GB.
 func TestFullDiskWarningCountsDeletedFiles(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: small-volume
@@ -242,7 +244,7 @@ producers: [{name: load, topic: bench, rate: 50 MB/s, record_size: 10 KB}]
 			t.Errorf("%s: only the default delay may leave the hash unchanged", set)
 		}
 	}
-	if withConfig(t, kafkaconfig.TopicScope, "file.delete.delay.ms: 1").SHA256 != mustParse(t, small).SHA256 {
+	if parseWithConfig(t, kafkaconfig.TopicScope, "file.delete.delay.ms: 1").SHA256 != mustParse(t, smallScenario).SHA256 {
 		t.Error("the delay changes the hash although no disk has a size")
 	}
 }

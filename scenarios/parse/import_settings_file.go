@@ -10,56 +10,56 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// configFile reads the settings of the file that a config: map names, as entries of the map; keep
-// remembers those that have been used by then.
-func (r *reader) configFile(j judge, of *node, name string) (entries []entry, keep func()) {
-	keep = func() {}
-	from := of.get("config").get("file")
+// importConfigFile returns the settings in the file that a config: map refers to, as map entries.
+// The caller calls recordUsed after it has marked the entries that it uses.
+func (r *parser) importConfigFile(filter settingFilter, owner *node, name string) (entries []mapEntry, recordUsed func()) {
+	recordUsed = func() {}
+	from := owner.get("config").get("file")
 	if from == nil {
-		return nil, keep
+		return nil, recordUsed
 	}
-	file, source, ok := r.otherFile("file", from)
+	file, source, ok := r.readReferencedFile("file", from)
 	if !ok {
-		return nil, keep
+		return nil, recordUsed
 	}
-	s := &settingsFile{reader: r, judge: j, at: from.at, file: r.kept(file)}
-	if s.file.settings == nil {
-		if s.file.properties, ok = r.properties(file, source, from.at); !ok {
-			return nil, keep
+	s := &settingsImporter{parser: r, filter: filter, pos: from.pos, file: r.importedFileByName(file)}
+	if s.file.usedSettings == nil {
+		if s.file.properties, ok = r.loadProperties(file, source, from.pos); !ok {
+			return nil, recordUsed
 		}
-		s.file.settings, s.file.owned, s.file.sorted = make(map[string]string), make(map[string]string), make(map[kafkaconfig.Scope]*sortedFile)
+		s.file.usedSettings, s.file.usedSettingsByClient, s.file.classifiedByScope = make(map[string]string), make(map[string]string), make(map[kafkaconfig.Scope]*classifiedProperties)
 	}
-	s.client = client{place: j.place, key: strings.TrimSuffix(j.place.String()+"."+name, "."), names: append([]string{name}, of.topicNames()...)}
-	found, again := s.keptSettings()
-	if s.file.framed = s.file.framed || again; !again {
-		found = s.settings(of)
+	s.client = settingsClient{scope: filter.scope, storageKey: strings.TrimSuffix(filter.scope.String()+"."+name, "."), names: append([]string{name}, owner.topicNames()...)}
+	found, stored := s.storedSettings()
+	if s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored; !stored {
+		found = s.importSettings(owner)
 	}
-	found = s.groupSize(of, found, again)
+	found = s.applyGroupSize(owner, found, stored)
 	for _, h := range found {
-		entries = append(entries, s.entry(h))
+		entries = append(entries, s.newEntry(h))
 	}
 	return entries, func() {
 		for i := range entries {
 			if entries[i].value.used {
-				s.file.keepSetting(s.client.key, found[i])
+				s.file.recordUsedSetting(s.client.storageKey, found[i])
 			}
 		}
 	}
 }
 
-func (s *settingsFile) entry(h hit) entry {
-	at := s.line(h.property)
+func (s *settingsImporter) newEntry(h settingMatch) mapEntry {
+	pos := s.positionOf(h.property)
 	if h.line == 0 {
-		at.by = s.sorted().framework.name
+		pos.framework = s.classify().framework.name
 	}
-	return entry{key: h.kafka, at: at, value: &node{kind: scalarNode, at: at, text: h.value}}
+	return mapEntry{key: h.kafkaName, pos: pos, value: &node{kind: scalarNode, pos: pos, text: h.value}}
 }
 
-// topicNames are the topics that a client names.
+// topicNames returns the values of a client's topic and topics keys.
 func (n *node) topicNames() (names []string) {
 	for _, key := range []string{"topic", "topics"} {
-		if named := n.get(key); named != nil {
-			for _, item := range append([]*node{named}, named.items...) {
+		if list := n.get(key); list != nil {
+			for _, item := range append([]*node{list}, list.items...) {
 				names = append(names, item.text)
 			}
 		}
@@ -67,213 +67,219 @@ func (n *node) topicNames() (names []string) {
 	return names
 }
 
-// A settingsFile is a file of settings that is read for one config: map.
-type settingsFile struct {
-	*reader
-	judge  judge
-	client client
-	at     place // of its name in the scenario
-	file   *readFile
+// A settingsImporter imports one configuration file into one config: map.
+type settingsImporter struct {
+	*parser
+	filter settingFilter
+	client settingsClient
+	pos    position // where the scenario refers to the file
+	file   *importedFile
 }
 
-// line is the place of a property; what a framework does by itself has none.
-func (s *settingsFile) line(p property) place {
-	at := s.at
-	if at.within = s.file.name; p.line > 0 {
-		at.within = fmt.Sprintf("%s:%d", s.file.name, p.line)
+// positionOf returns the position of a property. For a framework default, the position has no line
+// number.
+func (s *settingsImporter) positionOf(p property) position {
+	pos := s.pos
+	if pos.importedFrom = s.file.name; p.line > 0 {
+		pos.importedFrom = fmt.Sprintf("%s:%d", s.file.name, p.line)
 	}
-	return at
+	return pos
 }
 
-// keptSettings are those of a file that a result has kept, where each stands behind the name of
-// whose it is; false if it is another file.
-func (s *settingsFile) keptSettings() (found []hit, is bool) {
-	owned := regexp.MustCompile(`^(broker|topic|producer|consumer)\b[^/]*/`)
+// storedSettings returns the client's settings from a file that was stored with a result, in which
+// each name is prefixed by its client. ok is false for any other file.
+func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
+	clientPrefix := regexp.MustCompile(`^(broker|topic|producer|consumer)\b[^/]*/`)
 	for _, p := range s.file.properties {
-		if !owned.MatchString(p.name) {
+		if !clientPrefix.MatchString(p.name) {
 			return nil, false
 		}
-		if of, name, _ := strings.Cut(p.name, "/"); of == s.client.key {
-			found = append(found, hit{property: p, kafka: name})
+		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.client.storageKey {
+			found = append(found, settingMatch{property: p, kafkaName: name})
 		}
 	}
 	return found, len(s.file.properties) > 0
 }
 
-// settings are what the file says to the client. What is in doubt is told, unless it stands beside
-// the file in the scenario.
-func (s *settingsFile) settings(of *node) (settings []hit) {
-	file, beside := s.sorted(), of.get("config")
-	s.client.used = slices.DeleteFunc(slices.Clone(s.judge.used), func(name string) bool { return beside.get(name) != nil })
-	said := s.client.of(file)
-	s.file.framed = s.file.framed || file.framework.name != "" || slices.ContainsFunc(said.settings, func(h hit) bool { return h.row < 0 })
-	for _, h := range said.settings {
-		if beside.get(h.kafka) == nil && s.good(&h) {
+// importSettings returns the file's settings for the client. It warns about ambiguous settings,
+// unless the scenario sets them inline.
+func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch) {
+	file, inline := s.classify(), owner.get("config")
+	s.client.modelledSettings = slices.DeleteFunc(slices.Clone(s.filter.modelledSettings), func(name string) bool { return inline.get(name) != nil })
+	extracted := s.client.extractSettings(file)
+	s.file.hasFrameworkNames = s.file.hasFrameworkNames || file.framework.name != "" || slices.ContainsFunc(extracted.settings, func(h settingMatch) bool { return h.precedence < 0 })
+	for _, h := range extracted.settings {
+		if inline.get(h.kafkaName) == nil && s.validateSetting(&h) {
 			settings = append(settings, h)
 		}
 	}
-	if !of.get("client").is("franz-go") { // frameworks are of Java's clients
-		settings = file.framework.byItself(s.client.place, settings)
+	if !owner.get("client").hasText("franz-go") { // frameworks apply only to the Java client
+		settings = file.framework.addDefaults(s.client.scope, settings)
 	}
-	settings = slices.DeleteFunc(settings, func(h hit) bool { return beside.get(h.kafka) != nil || s.overruled(h, of.get("protocol")) })
-	s.ask(&said, settings)
-	wrong, strange := s.unknown(file, said.unknown)
-	s.tellOf(file, strange, len(wrong)+len(said.unclear) > 0)
-	return append(settings, wrong...)
+	settings = slices.DeleteFunc(settings, func(h settingMatch) bool {
+		return inline.get(h.kafkaName) != nil || s.isOverriddenByProtocol(h, owner.get("protocol"))
+	})
+	s.warnAboutAmbiguities(&extracted, settings)
+	misspelled, unrecognized := s.reportUnknownNames(file, extracted.unknown)
+	s.reportFileIssues(file, unrecognized, len(misspelled)+len(extracted.ambiguous) > 0)
+	return append(settings, misspelled...)
 }
 
-// sorted is the file as such clients have it.
-func (s *settingsFile) sorted() *sortedFile {
-	if s.words == nil {
-		s.words = wordsOf(kafkaconfig.TopicSettingNames, kafkaconfig.BrokerSettingNames, kafkaconfig.ProducerSettingNames, kafkaconfig.ConsumerSettingNames)
+// classify returns the file's properties classified for this client type. The result is cached.
+func (s *settingsImporter) classify() *classifiedProperties {
+	if s.kafkaSettings == nil {
+		s.kafkaSettings = newSettingIndex(kafkaconfig.TopicSettingNames, kafkaconfig.BrokerSettingNames, kafkaconfig.ProducerSettingNames, kafkaconfig.ConsumerSettingNames)
 	}
-	if s.client.all = s.words; s.file.sorted[s.client.place] == nil {
-		s.file.sorted[s.client.place] = sortFile(s.client.place, s.file.properties, s.words)
+	if s.client.kafkaSettings = s.kafkaSettings; s.file.classifiedByScope[s.client.scope] == nil {
+		s.file.classifiedByScope[s.client.scope] = classifyProperties(s.client.scope, s.file.properties, s.kafkaSettings)
 	}
-	return s.file.sorted[s.client.place]
+	return s.file.classifiedByScope[s.client.scope]
 }
 
-// tellOf says what a file lacks, and which names in it nobody knows.
-func (s *settingsFile) tellOf(file *sortedFile, strange []string, more bool) {
+// reportFileIssues reports a file that is empty, contains no relevant settings, or contains
+// unrecognized names.
+func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecognized []string, hasOtherFindings bool) {
 	framework := file.framework.name
 	switch {
 	case strings.TrimSpace(s.file.text) == "":
-		s.suspect(s.line(property{}), "the file is empty; Kafka's defaults are simulated")
-	case framework == "" && len(s.file.properties) > 0 && file.known+file.madeUp == 0 && !more:
-		if slices.ContainsFunc(strange, isAboutKafka) {
-			s.suspect(s.line(property{}), "nothing in the file is a setting of a %s; Kafka's defaults are simulated", s.client.place)
+		s.addCaveat(s.positionOf(property{}), "the file is empty; Kafka's defaults are simulated")
+	case framework == "" && len(s.file.properties) > 0 && file.knownCount+file.customKafkaCount == 0 && !hasOtherFindings:
+		if slices.ContainsFunc(unrecognized, mentionsKafka) {
+			s.addCaveat(s.positionOf(property{}), "nothing in the file is a setting of a %s; Kafka's defaults are simulated", s.client.scope)
 			return
 		}
 		known := "those of Spring, Quarkus, Micronaut, Connect and Streams"
-		if s.client.place == kafkaconfig.BrokerScope {
+		if s.client.scope == kafkaconfig.BrokerScope {
 			known = "the variables of a broker's container"
 		}
-		s.problem(s.at, "file: nothing in %s is a setting of a %s; it may have Kafka's own names, or %s", s.file.name, s.client.place, known)
-	case len(strange) > 0 && (framework != "" || file.known >= len(strange)): // else it is an application's file with more in it
-		s.suspect(s.line(property{}), "left out, as %s does not know them: %s", cmp.Or(framework, "Kafka 4.3"), strings.Join(strange, ", "))
+		s.errorf(s.pos, "file: nothing in %s is a setting of a %s; it may have Kafka's own names, or %s", s.file.name, s.client.scope, known)
+	case len(unrecognized) > 0 && (framework != "" || file.knownCount >= len(unrecognized)): // otherwise most of the file is unrelated application settings
+		s.addCaveat(s.positionOf(property{}), "left out, as %s does not know them: %s", cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
 	}
 }
 
-// unknown tells what is wrong with names that nobody has. Wrong are those of which the message comes
-// with the other mistakes in settings, strange those of which there is nothing to say but that.
-func (s *settingsFile) unknown(file *sortedFile, unknown []hit) (wrong []hit, strange []string) {
+// reportUnknownNames reports properties that neither Kafka nor the framework defines. It returns
+// the misspelled Kafka settings, which are reported when the config is decoded, and the names for
+// which there is no suggestion.
+func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknown []settingMatch) (misspelled []settingMatch, unrecognized []string) {
 	for _, h := range unknown {
-		near, misplaced := file.framework.nearest(&s.client, h)
-		_, setting := s.client.all.endOf(near)
-		counts := slices.Contains(s.client.used, setting) || setting == ""
-		mistake := !s.late(h) && (h.kafka == "" || h.of != 0) && s.judge.hasBearing(strings.ReplaceAll(h.rest, "-", "."), h.value, true)
+		suggestion, misplaced := file.framework.suggestName(&s.client, h)
+		_, setting := s.client.kafkaSettings.cutSettingSuffix(suggestion)
+		isModelled := slices.Contains(s.client.modelledSettings, setting) || setting == ""
+		isError := !s.isLenient(h) && (h.kafkaName == "" || h.scope != 0) && s.filter.affectsResults(strings.ReplaceAll(h.wildcardText, "-", "."), h.value, true)
 		switch {
-		case misplaced && !counts: // what is there changes nothing, wherever it stands
-		case misplaced && h.kafka != "":
-			s.suspect(s.line(h.property), "%s has no effect in %s; %s has", h.name, file.framework.name, near)
-		case mistake && h.kafka == "" && (counts || file.known >= len(unknown)):
-			h.kafka = h.rest
-			wrong = append(wrong, h)
-		case mistake && near != "" && h.kafka != "":
-			s.problem(s.line(h.property), "%s is not known; the nearest known is %s", h.name, near)
-		case near != "" && counts:
-			s.suspect(s.line(h.property), "%s is not known, and left out; the nearest known is %s", h.name, near)
+		case misplaced && !isModelled: // the setting would not affect the results under its correct name either
+		case misplaced && h.kafkaName != "":
+			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; %s has", h.name, file.framework.name, suggestion)
+		case isError && h.kafkaName == "" && (isModelled || file.knownCount >= len(unknown)):
+			h.kafkaName = h.wildcardText
+			misspelled = append(misspelled, h)
+		case isError && suggestion != "" && h.kafkaName != "":
+			s.errorf(s.positionOf(h.property), "%s is not known; the nearest known is %s", h.name, suggestion)
+		case suggestion != "" && isModelled:
+			s.addCaveat(s.positionOf(h.property), "%s is not known, and left out; the nearest known is %s", h.name, suggestion)
 		default:
-			strange = append(strange, h.name)
+			unrecognized = append(unrecognized, h.name)
 		}
 	}
-	return wrong, strange
+	return misspelled, unrecognized
 }
 
-// late reports whether a setting was not understood in the releases that scenarios were written for:
-// what is wrong with it is a warning, so that they go on.
-func (s *settingsFile) late(h hit) bool {
-	whose, _, _ := strings.Cut(strings.TrimPrefix(h.name, "spring.kafka."), ".")
-	before := h.rest == h.name || slices.Contains([]string{"producer", "consumer", "properties"}, whose) ||
-		strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text) // not behind export
-	return !before || h.row < 0
+// isLenient reports whether an error in a setting is only a warning. This applies to the forms of
+// settings that earlier releases ignored, so that existing scenarios keep working.
+func (s *settingsImporter) isLenient(h settingMatch) bool {
+	section, _, _ := strings.Cut(strings.TrimPrefix(h.name, "spring.kafka."), ".")
+	isStrict := h.wildcardText == h.name || slices.Contains([]string{"producer", "consumer", "properties"}, section) ||
+		strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text) // lines that start with export do not match
+	return !isStrict || h.precedence < 0
 }
 
-// good reports whether a setting can be simulated, after its value has been looked up; else it says
-// why it is left out.
-func (s *settingsFile) good(h *hit) bool {
-	effect, isRefused := strings.CutPrefix(h.kafka, beyond)
+// validateSetting expands the placeholders in a setting and reports whether it can be simulated. It
+// adds a caveat if the setting is invalid or not modelled.
+func (s *settingsImporter) validateSetting(h *settingMatch) bool {
+	effect, isUnmodelled := strings.CutPrefix(h.kafkaName, notModelledPrefix)
 	switch {
-	case h.kafka == idle:
+	case h.kafkaName == harmlessSetting:
 		return false
-	case isRefused:
-		s.suspect(s.line(h.property), "%s is not modelled: %s", h.name, effect)
+	case isUnmodelled:
+		s.addCaveat(s.positionOf(h.property), "%s is not modelled: %s", h.name, effect)
 		return false
 	}
-	if s.expand(h); s.late(*h) && h.kafka != members && h.kafka != concurrency {
-		if mistake := s.judge.mistake(h.kafka, h.value); mistake != "" {
-			s.suspect(s.line(h.property), "left out: %s", mistake)
+	if s.expandPlaceholders(h); s.isLenient(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
+		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
+			s.addCaveat(s.positionOf(h.property), "left out: %s", message)
 			return false
 		}
 	}
 	return true
 }
 
-// overruled reports whether a group's own protocol takes the place of a setting, or makes it the
-// broker's.
-func (s *settingsFile) overruled(h hit, protocol *node) bool {
-	if protocol == nil || h.line > 0 && !s.late(h) {
+// isOverriddenByProtocol reports whether the group's protocol key supersedes a setting, or makes it
+// a broker-side setting.
+func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node) bool {
+	if protocol == nil || h.line > 0 && !s.isLenient(h) {
 		return false
 	}
-	switch h.kafka {
+	switch h.kafkaName {
 	case "partition.assignment.strategy":
 		return true
 	case "group.protocol": // a value that is invalid or not modelled must still be reported
-		_, unusable := s.judge.classifyUnusable(h.kafka, h.value)
+		_, unusable := s.filter.classifyUnusable(h.kafkaName, h.value)
 		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
-		if protocol.is("consumer") {
-			s.suspect(s.line(h.property), "%s is the broker's in the consumer protocol, and left out", h.kafka)
+		if protocol.hasText("consumer") {
+			s.addCaveat(s.positionOf(h.property), "%s is the broker's in the consumer protocol, and left out", h.kafkaName)
 			return true
 		}
 	}
 	return false
 }
 
-// expand puts into a value what it refers to, as in ${KAFKA_ACKS:all}: another property of the file,
-// or what the application takes where there is none.
-func (s *settingsFile) expand(h *hit) {
+// expandPlaceholders replaces each placeholder such as ${KAFKA_ACKS:all} with the file's property
+// of that name, or else with the placeholder's default.
+func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 	reference := regexp.MustCompile(`\$\{([^${}:]+)(?::([^{}]*))?\}`)
 	written, guessed := h.value, false
-	for range 10 { // one may refer to the next
+	for range 10 { // placeholders can be nested
 		parts := reference.FindStringSubmatch(h.value)
 		if parts == nil {
 			break
 		}
-		i := slices.IndexFunc(s.file.properties, func(p property) bool { return plainName(p.name) == plainName(parts[1]) })
+		i := slices.IndexFunc(s.file.properties, func(p property) bool { return normalizePropertyName(p.name) == normalizePropertyName(parts[1]) })
 		switch {
 		case i >= 0:
 			parts[2] = s.file.properties[i].value
 		case !strings.Contains(parts[0], ":"):
-			return // nobody says it
+			return // the placeholder is undefined and has no default
 		default:
 			guessed = true
 		}
 		h.value = strings.Replace(h.value, parts[0], strings.Trim(parts[2], "`"), 1)
 	}
-	if guessed && slices.Contains(s.judge.used, h.kafka) {
-		s.suspect(s.line(h.property), "%s is %s, and %s is simulated; write %s beside file if the environment says something else", h.kafka, written, h.value, h.kafka)
+	if guessed && slices.Contains(s.filter.modelledSettings, h.kafkaName) {
+		s.addCaveat(s.positionOf(h.property), "%s is %s, and %s is simulated; write %s beside file if the environment says something else", h.kafkaName, written, h.value, h.kafkaName)
 	}
 }
 
-// ask says what the scenario has to decide.
-func (s *settingsFile) ask(said *said, settings []hit) {
-	kind := s.client.place.String()
+// warnAboutAmbiguities adds a caveat for each setting whose value the file does not determine
+// uniquely.
+func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, settings []settingMatch) {
+	kind := s.client.scope.String()
 	for _, h := range settings {
 		if h.line == 0 && h.name != "" {
-			s.suspect(s.line(h.property), "the file does not say %s. %s; %s is simulated, and %s beside file comes first", h.kafka, h.name, h.value, h.kafka)
+			s.addCaveat(s.positionOf(h.property), "the file does not say %s. %s; %s is simulated, and %s beside file comes first", h.kafkaName, h.name, h.value, h.kafkaName)
 		}
 	}
-	if len(said.channels) > 0 {
-		s.suspect(s.line(property{}), "the file has settings of several %ss, which differ: %s. Those of %s are simulated; to choose, call the %s in the scenario like one of them, or like its topic",
-			kind, strings.Join(said.channels, ", "), said.channels[0], kind)
+	if len(extracted.ambiguousChannels) > 0 {
+		s.addCaveat(s.positionOf(property{}), "the file has settings of several %ss, which differ: %s. Those of %s are simulated; to choose, call the %s in the scenario like one of them, or like its topic",
+			kind, strings.Join(extracted.ambiguousChannels, ", "), extracted.ambiguousChannels[0], kind)
 	}
-	for _, h := range said.again {
-		s.suspect(s.line(h.property), "%s stands in the file with several values; %s is simulated, unless %s stands beside file", h.name, h.value, h.kafka)
+	for _, h := range extracted.conflicting {
+		s.addCaveat(s.positionOf(h.property), "%s stands in the file with several values; %s is simulated, unless %s stands beside file", h.name, h.value, h.kafkaName)
 	}
-	for i, h := range said.unclear {
-		if !slices.ContainsFunc(said.unclear[:i], func(before hit) bool { return before.kafka == h.kafka }) {
-			s.suspect(s.line(h.property), "%s may be this %s's %s, and is left out; write %s: %s beside file if it is", h.name, kind, h.kafka, h.kafka, h.value)
+	for i, h := range extracted.ambiguous {
+		if !slices.ContainsFunc(extracted.ambiguous[:i], func(before settingMatch) bool { return before.kafkaName == h.kafkaName }) {
+			s.addCaveat(s.positionOf(h.property), "%s may be this %s's %s, and is left out; write %s: %s beside file if it is", h.name, kind, h.kafkaName, h.kafkaName, h.value)
 		}
 	}
 }

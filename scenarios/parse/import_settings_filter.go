@@ -8,53 +8,53 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// A judge tells which settings of a place can change an answer.
-type judge struct {
-	place  kafkaconfig.Scope
-	rules  []kafkaconfig.Rule
-	used   []string        // what the model uses
-	judged map[string]bool // whether others have a bearing, by name=value
+// A settingFilter determines which settings of a scope can affect the results.
+type settingFilter struct {
+	scope               kafkaconfig.Scope
+	rules               []kafkaconfig.Rule
+	modelledSettings    []string        // settings that the models use
+	affectsResultsCache map[string]bool // keyed by name=value, for settings that are not modelled
 }
 
-func newJudge(place kafkaconfig.Scope) judge {
-	j := judge{place: place, rules: place.Table().Rules(), judged: make(map[string]bool)}
+func newSettingFilter(scope kafkaconfig.Scope) settingFilter {
+	j := settingFilter{scope: scope, rules: scope.Table().Rules(), affectsResultsCache: make(map[string]bool)}
 	for _, rule := range j.rules {
-		j.used = append(j.used, rule.Name)
+		j.modelledSettings = append(j.modelledSettings, rule.Name)
 	}
-	switch place {
+	switch scope {
 	case kafkaconfig.BrokerScope:
-		j.used = append(append(j.used, "num.partitions", "default.replication.factor"), nodeSettings()...)
+		j.modelledSettings = append(append(j.modelledSettings, "num.partitions", "default.replication.factor"), quorumSettingNames()...)
 	case kafkaconfig.ConsumerScope:
-		j.used = append(j.used, "enable.auto.commit", "group.protocol", "processing.guarantee")
+		j.modelledSettings = append(j.modelledSettings, "enable.auto.commit", "group.protocol", "processing.guarantee")
 	case kafkaconfig.TopicScope:
-		j.used = append(j.used, "cleanup.policy")
+		j.modelledSettings = append(j.modelledSettings, "cleanup.policy")
 	case kafkaconfig.ProducerScope:
 	}
 	return j
 }
 
-// AffectsResults reports whether a setting can change an answer, or is a mistake that must be
-// told. In a file of its own there may be more, which Kafka reads past as well: what releases
-// before 4.0 had, what an application's other clients use, and names that are like none of
-// Kafka's.
-func (j judge) hasBearing(name, value string, inFile bool) bool {
-	if slices.Contains(j.used, name) {
+// affectsResults reports whether a setting can affect the results or is an error that must be
+// reported. An imported file may also contain names that Kafka ignores: settings removed before
+// 4.0, settings of the application's other clients, and names unlike any of Kafka's.
+func (j settingFilter) affectsResults(name, value string, inFile bool) bool {
+	if slices.Contains(j.modelledSettings, name) {
 		return true
 	}
 	key := fmt.Sprint(name, "=", value, inFile)
-	bearing, known := j.judged[key]
-	if !known {
-		bearing = j.place.AffectsResults(name, value, inFile)
-		j.judged[key] = bearing
+	affects, cached := j.affectsResultsCache[key]
+	if !cached {
+		affects = j.scope.AffectsResults(name, value, inFile)
+		j.affectsResultsCache[key] = affects
 	}
-	return bearing
+	return affects
 }
 
-// mistake says what is wrong with a setting of a file; "" if nothing is.
-func (j judge) mistake(name, value string) string {
+// validationError returns the error message for a setting from a file, or "" if the setting is
+// valid.
+func (j settingFilter) validationError(name, value string) string {
 	rule, modelled := kafkaconfig.FindRule(j.rules, name)
 	switch {
-	case name == "partition.assignment.strategy": // whose rule wants to know the group's protocol
+	case name == "partition.assignment.strategy": // checked separately, because its rule depends on the group's protocol
 		if _, _, err := kafkaconfig.ParseAssignors(value); err != nil {
 			return name + ": " + err.Error()
 		}
@@ -62,8 +62,8 @@ func (j judge) mistake(name, value string) string {
 		if err := rule.Set(strings.TrimSpace(value)); err != nil {
 			return name + ": " + err.Error()
 		}
-	case !slices.Contains(j.used, name) && j.hasBearing(name, value, true):
-		return kafkaconfig.UnusedReason(j.place, name, j.rules)
+	case !slices.Contains(j.modelledSettings, name) && j.affectsResults(name, value, true):
+		return kafkaconfig.ExplainUnusedSetting(j.scope, name, j.rules)
 	}
 	return ""
 }

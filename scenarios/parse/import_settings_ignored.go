@@ -16,33 +16,33 @@ import (
 type ignoredSetting struct {
 	kafkaconfig.Classification
 
-	place   kafkaconfig.Scope
+	scope   kafkaconfig.Scope
 	config  *node
-	at      place
+	pos     position
 	setting scenario.Setting
 }
 
-// ignore records a setting that the simulation does not use.
-func (r *reader) ignore(p kafkaconfig.Scope, config *node, e entry, c kafkaconfig.Classification) {
-	s := e.setting()
+// recordIgnored records a setting that the simulation does not use.
+func (r *parser) recordIgnored(p kafkaconfig.Scope, config *node, e mapEntry, c kafkaconfig.Classification) {
+	s := e.toSetting()
 	// Plugins choose their own names, so any of their values may be a secret.
 	if !p.Defines(s.Name) && (c.Status == kafkaconfig.Harmless || kafkaconfig.IsPluginSetting(s.Name)) || diag.IsSecret(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.Redacted
 	}
-	r.ignored = append(r.ignored, ignoredSetting{c, p, config, e.at, s})
+	r.ignored = append(r.ignored, ignoredSetting{c, p, config, e.pos, s})
 }
 
 // classifyUnusable classifies a value that a modelled setting cannot use, for the settings where that is a warning
 // and not an error. ok is false for other settings and for usable values.
-func (j judge) classifyUnusable(name, value string) (c kafkaconfig.Classification, ok bool) {
-	if !slices.Contains(j.used, name) {
+func (j settingFilter) classifyUnusable(name, value string) (c kafkaconfig.Classification, ok bool) {
+	if !slices.Contains(j.modelledSettings, name) {
 		return c, false
 	}
 	value = strings.TrimSpace(value)
 	var valueType, instead string
 	switch name {
 	case "group.protocol":
-		if reason := otherGroupType(value); reason != "" {
+		if reason := unmodelledGroupTypeReason(value); reason != "" {
 			return kafkaconfig.Classification{Status: kafkaconfig.NotModelled, Reason: reason}, true
 		}
 		valueType = "anycase(classic,consumer)"
@@ -65,8 +65,9 @@ func (j judge) classifyUnusable(name, value string) (c kafkaconfig.Classificatio
 	return c, want != ""
 }
 
-// otherGroupType returns what a group.protocol changes if it selects a kind of group that is not modelled, or "".
-func otherGroupType(protocol string) string {
+// unmodelledGroupTypeReason explains the effect of a group.protocol that selects a group type that
+// is not modelled. It returns "" for other values.
+func unmodelledGroupTypeReason(protocol string) string {
 	switch strings.ToLower(protocol) {
 	case "share":
 		return "A consumer group is simulated instead. The members of a share group share partitions and acknowledge single " +
@@ -78,44 +79,44 @@ func otherGroupType(protocol string) string {
 	return ""
 }
 
-// checkClusterValues warns of invalid values of the broker settings that stand for keys of the scenario. They go
-// unread where the scenario has those keys itself.
-func (r *reader) checkClusterValues(config *node) {
+// checkClusterValues warns about invalid values of the broker settings that correspond to scenario
+// keys. These settings are not decoded if the scenario sets the keys itself.
+func (r *parser) checkClusterValues(config *node) {
 	if config == nil {
 		return
 	}
 	types := map[string]string{"num.partitions": "int(1,)", "default.replication.factor": "int", "process.roles": "listof(broker,controller)"}
 	for _, e := range config.entries {
 		if want := kafkaconfig.UnmetRequirement(types[e.key], strings.TrimSpace(e.value.text)); want != "" {
-			r.suspect(e.at, "%s=%s is invalid. The value must be %s", e.key, shownValue(e.value.text), want)
+			r.addCaveat(e.pos, "%s=%s is invalid. The value must be %s", e.key, formatSettingValue(e.value.text), want)
 		}
 	}
 }
 
 // listIgnored adds the ignored settings to their config: maps, for InEffect. It runs after all topics are read, because
 // the settings of compaction matter only where a topic is compacted.
-func (r *reader) listIgnored() {
+func (r *parser) listIgnored() {
 	for i := range r.ignored {
 		s := &r.ignored[i]
-		compacted := slices.ContainsFunc(r.compactedTopics, func(t compactedTopic) bool { return s.place == kafkaconfig.BrokerScope || t.config == s.config })
+		compacted := slices.ContainsFunc(r.compactedTopics, func(t compactedTopic) bool { return s.scope == kafkaconfig.BrokerScope || t.config == s.config })
 		if s.CompactedOnly && !compacted {
 			s.Status, s.Reason = kafkaconfig.Harmless, "It applies only to compacted topics"
 		}
 		s.setting.Status, s.setting.Reason = s.Status, s.Reason
-		s.config.others = append(s.config.others, s.setting)
+		s.config.extraSettings = append(s.config.extraSettings, s.setting)
 	}
 }
 
-// warnOfSettings reports what the simulation ignores in settings and manifests. Whatever can change the results
-// precedes them, with one warning for all settings that share a reason.
-func (s *resolver) warnOfSettings() {
-	for _, n := range s.doubts {
-		s.doubt(n.at, "%s", n.text)
+// warnAboutSettings reports the settings and manifest keys that the simulation ignores. Those that
+// can affect the results become caveats, with one warning for all settings that share a reason.
+func (s *resolver) warnAboutSettings() {
+	for _, n := range s.caveats {
+		s.warnCaveat(n.pos, "%s", n.text)
 	}
 	for _, n := range s.notes {
-		s.warn(n.at, "%s", n.text)
+		s.warn(n.pos, "%s", n.text)
 	}
-	s.warnOfCompaction()
+	s.warnAboutCompaction()
 	var keys []string
 	groups := make(map[string][]*ignoredSetting)
 	for i := range s.ignored {
@@ -132,13 +133,14 @@ func (s *resolver) warnOfSettings() {
 		groups[key] = append(groups[key], ignored)
 	}
 	for _, key := range keys {
-		s.warnOfGroup(groups[key])
+		s.warnAboutSettingGroup(groups[key])
 	}
-	s.warnOfHarmless()
+	s.warnAboutHarmlessSettings()
 }
 
-// warnOfGroup warns of settings that share a status and a reason, and names every one of them.
-func (s *resolver) warnOfGroup(group []*ignoredSetting) {
+// warnAboutSettingGroup warns about settings that share a status and a reason, and names each of
+// them.
+func (s *resolver) warnAboutSettingGroup(group []*ignoredSetting) {
 	var names []string
 	for _, ignored := range group {
 		if !slices.Contains(names, ignored.setting.Name) {
@@ -149,11 +151,11 @@ func (s *resolver) warnOfGroup(group []*ignoredSetting) {
 		part := slices.DeleteFunc(slices.Clone(group), func(i *ignoredSetting) bool { return !slices.Contains(chunk, i.setting.Name) })
 		words := make([]string, len(chunk))
 		for i, name := range chunk {
-			words[i] = withValue(name, part)
+			words[i] = formatIgnoredSetting(name, part)
 		}
-		at, subject := part[0].at, kafkaconfig.JoinWords(words, "and")
-		if sources := sourcesOf(part); len(sources) > 1 {
-			at.within, subject = "", subject+" in "+kafkaconfig.JoinWords(abbreviated(sources), "and")
+		pos, subject := part[0].pos, kafkaconfig.JoinWords(words, "and")
+		if sources := sourceFiles(part); len(sources) > 1 {
+			pos.importedFrom, subject = "", subject+" in "+kafkaconfig.JoinWords(abbreviateList(sources), "and")
 		}
 		predicate := "is not modelled"
 		if part[0].Status == kafkaconfig.InvalidValue {
@@ -161,26 +163,28 @@ func (s *resolver) warnOfGroup(group []*ignoredSetting) {
 		} else if len(chunk) > 1 {
 			predicate = "are not modelled"
 		}
-		s.doubt(at, "%s", fmt.Sprintf("%s %s. %s", subject, predicate, part[0].Reason))
+		s.warnCaveat(pos, "%s", fmt.Sprintf("%s %s. %s", subject, predicate, part[0].Reason))
 	}
 }
 
-// splitToFit divides the names of a group of settings among as few warnings as maxMessage allows.
+// splitToFit divides the names of a group of settings among as few warnings as maxMessageBytes
+// allows.
 func splitToFit(names []string, group []*ignoredSetting) (chunks [][]string) {
 	const reserved = 130 // bytes for the file names and the predicate
-	room := 0
+	remaining := 0
 	for _, name := range names {
-		size := len(withValue(name, group)) + len(", ")
-		if size > room {
-			chunks, room = append(chunks, nil), maxMessage-reserved-len(group[0].Reason)
+		size := len(formatIgnoredSetting(name, group)) + len(", ")
+		if size > remaining {
+			chunks, remaining = append(chunks, nil), maxMessageBytes-reserved-len(group[0].Reason)
 		}
-		chunks[len(chunks)-1], room = append(chunks[len(chunks)-1], name), room-size
+		chunks[len(chunks)-1], remaining = append(chunks[len(chunks)-1], name), remaining-size
 	}
 	return chunks
 }
 
-// withValue returns NAME=VALUE, or only the name if the value is hidden or differs between the settings.
-func withValue(name string, settings []*ignoredSetting) string {
+// formatIgnoredSetting returns NAME=VALUE, or only the name if the value is redacted or differs
+// between the settings.
+func formatIgnoredSetting(name string, settings []*ignoredSetting) string {
 	value := diag.Redacted
 	for i, s := range slices.DeleteFunc(slices.Clone(settings), func(s *ignoredSetting) bool { return s.setting.Name != name }) {
 		if i > 0 && s.setting.Value != value {
@@ -191,11 +195,11 @@ func withValue(name string, settings []*ignoredSetting) string {
 	if value == diag.Redacted {
 		return name
 	}
-	return name + "=" + shownValue(value)
+	return name + "=" + formatSettingValue(value)
 }
 
-// shownValue is a value for a message, in quotes unless it is a single word.
-func shownValue(value string) string {
+// formatSettingValue formats a value for a message, in quotes unless it is a single word.
+func formatSettingValue(value string) string {
 	value = strings.TrimSpace(value)
 	if quoted := quantity.Quote(value); value == "" || strings.Contains(value, " ") || strings.Trim(quoted, `"`) != value {
 		return quoted
@@ -203,37 +207,38 @@ func shownValue(value string) string {
 	return value
 }
 
-// sourcesOf returns the files that contain the settings, each once.
-func sourcesOf(settings []*ignoredSetting) []string {
+// sourceFiles returns the files that contain the settings, without duplicates.
+func sourceFiles(settings []*ignoredSetting) []string {
 	var sources []string
 	for _, s := range settings {
-		if source := cmp.Or(scenario.TrimPositionSuffix(scenario.TrimPositionSuffix(s.at.within)), "the scenario"); !slices.Contains(sources, source) {
+		if source := cmp.Or(scenario.TrimPositionSuffix(scenario.TrimPositionSuffix(s.pos.importedFrom)), "the scenario"); !slices.Contains(sources, source) {
 			sources = append(sources, source)
 		}
 	}
 	return sources
 }
 
-// abbreviated replaces the end of a long list by a count, as in "5 more".
-func abbreviated(names []string) []string {
-	const most = 3
-	if len(names) <= most {
+// abbreviateList replaces the end of a long list with a count, as in "5 more".
+func abbreviateList(names []string) []string {
+	const maxNames = 3
+	if len(names) <= maxNames {
 		return names
 	}
-	return append(slices.Clone(names[:most-1]), fmt.Sprintf("%d more", len(names)-most+1))
+	return append(slices.Clone(names[:maxNames-1]), fmt.Sprintf("%d more", len(names)-maxNames+1))
 }
 
-// warnOfHarmless names the settings that do not affect the results, in one warning for the whole scenario.
-func (s *resolver) warnOfHarmless() {
-	const most = 12
+// warnAboutHarmlessSettings names the settings that do not affect the results, in one warning for
+// the whole scenario.
+func (s *resolver) warnAboutHarmlessSettings() {
+	const maxNames = 12
 	var harmless, names []string
-	matters := make(map[string]bool) // for another client that reads the same file, or for another topic
+	matters := make(map[string]bool) // settings that are not harmless for at least one client or topic
 	for i := range s.ignored {
 		matters[s.ignored[i].setting.Name] = matters[s.ignored[i].setting.Name] || s.ignored[i].Status != kafkaconfig.Harmless
 	}
 	for i := range s.ignored {
 		name := s.ignored[i].setting.Name
-		if matters[name] || s.taken[name] || slices.Contains(harmless, name) {
+		if matters[name] || s.acceptedSettings[name] || slices.Contains(harmless, name) {
 			continue
 		}
 		harmless = append(harmless, name)
@@ -244,15 +249,15 @@ func (s *resolver) warnOfHarmless() {
 			names = append(names, name)
 		}
 	}
-	if len(names) > most {
-		names = append(names[:most], "…")
+	if len(names) > maxNames {
+		names = append(names[:maxNames], "…")
 	}
 	switch len(harmless) {
 	case 0:
 	case 1:
-		s.warn(place{}, "1 setting does not affect the results: %s", harmless[0])
+		s.warn(position{}, "1 setting does not affect the results: %s", harmless[0])
 	default:
-		s.warn(place{}, "%d settings do not affect the results: %s", len(harmless), strings.Join(names, ", "))
+		s.warn(position{}, "%d settings do not affect the results: %s", len(harmless), strings.Join(names, ", "))
 	}
 }
 
@@ -260,11 +265,12 @@ func (s *resolver) warnOfHarmless() {
 type compactedTopic struct {
 	name   string
 	config *node
-	at     place // of the policy
+	pos    position // position of cleanup.policy
 }
 
-// warnOfCompaction states which results are too high because compacted topics keep every record.
-func (s *resolver) warnOfCompaction() {
+// warnAboutCompaction warns that some results are overestimated, because compacted topics keep
+// every record in the simulation.
+func (s *resolver) warnAboutCompaction() {
 	if len(s.compactedTopics) == 0 {
 		return
 	}
@@ -276,12 +282,12 @@ func (s *resolver) warnOfCompaction() {
 	}
 	topics := "topic " + names[0] + " keeps"
 	if len(names) > 1 {
-		topics = "topics " + kafkaconfig.JoinWords(abbreviated(names), "and") + " keep"
+		topics = "topics " + kafkaconfig.JoinWords(abbreviateList(names), "and") + " keep"
 	}
 	effect := "Disk usage, re-replication time and the backlog of a consumer that is far behind are overestimated"
-	if s.spec.DisksHaveSize() {
+	if s.spec.HasDiskCapacityLimit() {
 		effect = "Disk usage, the risk of a full disk and the resulting losses are overestimated. " +
 			"So are re-replication time and the backlog of a consumer that is far behind"
 	}
-	s.doubt(s.compactedTopics[0].at, "log compaction is not modelled (cleanup.policy=compact), so %s every version of each key. %s", topics, effect)
+	s.warnCaveat(s.compactedTopics[0].pos, "log compaction is not modelled (cleanup.policy=compact), so %s every version of each key. %s", topics, effect)
 }

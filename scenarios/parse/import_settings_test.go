@@ -17,8 +17,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// own is a scenario whose settings stand in files.
-const own = `scenario: own
+// configFilesScenario imports all its Kafka settings from files.
+const configFilesScenario = `scenario: own
 duration: 1 min
 cluster: {brokers: 3, config: {file: server.properties, log.retention.hours: 48}}
 topics: [{name: orders}]
@@ -28,15 +28,15 @@ consumers:
   - {group: billing, topics: [orders], members: 2, processing: {time: 1 ms}, config: {file: consumer.properties}}
 `
 
-// settingsFiles reads the files of testdata/settings.
-func settingsFiles(name string) ([]byte, error) {
+// readSettingsTestdata reads a file from testdata/settings.
+func readSettingsTestdata(name string) ([]byte, error) {
 	return os.ReadFile(filepath.Join("testdata/settings", name))
 }
 
-// withFiles parses a scenario whose files are these.
-func withFiles(source string, files map[string]string, set ...scenario.Override) (*scenario.Spec, []scenario.Problem) {
+// parseWithFiles parses a scenario that can read the given in-memory files.
+func parseWithFiles(source string, files map[string]string, set ...scenario.Override) (*scenario.Spec, []scenario.Problem) {
 	return Scenario("test.yaml", []byte(source), Options{Overrides: set, ReadFile: func(name string) ([]byte, error) {
-		if text, there := files[name]; there {
+		if text, ok := files[name]; ok {
 			return []byte(text), nil
 		}
 		return nil, fmt.Errorf("there is no %s", name)
@@ -45,18 +45,18 @@ func withFiles(source string, files map[string]string, set ...scenario.Override)
 
 func mustParseFiles(t *testing.T, source string, read ReadFile, set ...string) *scenario.Spec {
 	t.Helper()
-	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: overrides(t, set...), ReadFile: read})
+	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: mustParseOverrides(t, set...), ReadFile: read})
 	if len(problems) > 0 {
 		t.Fatalf("Scenario finds problems:\n%s", RenderProblems([]byte(source), problems))
 	}
 	return spec
 }
 
-// What somebody's cluster and clients run with can be pointed at: what counts is taken, and one
-// line names the rest.
-func TestSettingsFromFiles(t *testing.T) {
+// Real broker and client configuration files can be imported. Relevant settings are applied, and
+// one warning lists the rest.
+func TestImportsSettingsFromPropertiesFiles(t *testing.T) {
 	t.Parallel()
-	s := mustParseFiles(t, own, settingsFiles)
+	s := mustParseFiles(t, configFilesScenario, readSettingsTestdata)
 	topic := &s.Topics[0]
 	if topic.Partitions != 4 || topic.ReplicationFactor != 3 || topic.Config.MinInsyncReplicas != 2 || topic.Config.FlushTime != time.Second {
 		t.Errorf("the topic does not have the cluster's defaults: %+v", topic)
@@ -70,27 +70,26 @@ func TestSettingsFromFiles(t *testing.T) {
 	if g := &s.Groups[0]; g.Protocol != scenario.Cooperative || g.Config.SessionTimeout != 30*time.Second || g.Commit != scenario.CommitAfterProcessing {
 		t.Errorf("group %+v", g)
 	}
-	var idle []string
+	var harmless []string
 	for _, w := range s.Warnings {
 		if strings.Contains(w.Message, "not affect the results") {
-			idle = append(idle, w.Error())
+			harmless = append(harmless, w.Error())
 		}
 	}
 	const want = "test.yaml: 22 settings do not affect the results: node.id, listeners, " +
 		"inter.broker.listener.name, advertised.listeners, controller.listener.names, listener.security.protocol.map, " +
 		"share.coordinator.state.topic.replication.factor, share.coordinator.state.topic.min.isr, inter.broker.protocol.version, " +
 		"listener.name.external.ssl.keystore.password, sasl.*, cruise.control.metrics.topic, …"
-	if len(idle) != 1 || idle[0] != want {
-		t.Errorf("warnings %q, want %q", idle, want)
+	if len(harmless) != 1 || harmless[0] != want {
+		t.Errorf("warnings %q, want %q", harmless, want)
 	}
 }
 
-// The same settings pasted into config: maps mean the same.
-func TestSettingsFromFilesArePasted(t *testing.T) {
+func TestInlineSettingsEqualImportedSettings(t *testing.T) {
 	t.Parallel()
-	pasted := own
+	pasted := configFilesScenario
 	for _, file := range []string{"server.properties", "producer.properties", "consumer.properties"} {
-		source, err := settingsFiles(file)
+		source, err := readSettingsTestdata(file)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -100,18 +99,18 @@ func TestSettingsFromFilesArePasted(t *testing.T) {
 		}
 		var entries []string
 		for _, p := range properties {
-			if !strings.Contains(own, p.name+":") && !kafkaconfig.IsRemoved(p.name) {
+			if !strings.Contains(configFilesScenario, p.name+":") && !kafkaconfig.IsRemoved(p.name) {
 				entries = append(entries, fmt.Sprintf("%s: %q", p.name, p.value))
 			}
 		}
 		pasted = strings.Replace(pasted, "file: "+file, strings.Join(entries, ", "), 1)
 	}
-	if a, b := mustParseFiles(t, own, settingsFiles), mustParse(t, pasted); a.SHA256 != b.SHA256 {
+	if a, b := mustParseFiles(t, configFilesScenario, readSettingsTestdata), mustParse(t, pasted); a.SHA256 != b.SHA256 {
 		t.Error(cmp.Diff(a, b))
 	}
 }
 
-func TestPropertiesAsPeopleSaveThem(t *testing.T) {
+func TestReadPropertiesHandlesEncodingsAndEscapes(t *testing.T) {
 	t.Parallel()
 	want := []property{{"acks", "all", 2}, {"linger.ms", "5", 3}, {"client.id", "a = b: é", 5}}
 	const text = "# a comment\n  acks=all\nlinger.ms : 5\n! another \\\nclient.id a = b\\: é\n"
@@ -127,7 +126,7 @@ func TestPropertiesAsPeopleSaveThem(t *testing.T) {
 		"Latin-1":                 strings.ReplaceAll(text, "é", "\xe9"),
 		"escaped":                 strings.ReplaceAll(text, "é", `\u00e9`),
 		"escapes in names":        "\nacks=all\nlinger\\.ms=5\n\nclient\\.id=a = b: é",
-		"continued":               "\nacks=a\\\n", // the next line goes on, see below
+		"continued":               "\nacks=a\\\n", // the continuation is appended in the loop below
 		"tabs, and blanks behind": "\nacks\tall  \nlinger.ms\t=\t5\t\n\nclient.id\ta = b: é ",
 	} {
 		expected := want
@@ -143,13 +142,13 @@ func TestPropertiesAsPeopleSaveThem(t *testing.T) {
 	if err != nil || !slices.Equal(twice, []property{{"linger.ms", "1", 2}, {"acks", "all", 3}}) {
 		t.Errorf("of a setting that is there twice Kafka takes the last: %+v, %v", twice, err)
 	}
-	if got := writeProperties(map[string]string{"b": `c:\d`, "a": "1\n2"}); got != "a=1\\n2\nb=c:\\\\d\n" {
+	if got := formatProperties(map[string]string{"b": `c:\d`, "a": "1\n2"}); got != "a=1\\n2\nb=c:\\\\d\n" {
 		t.Errorf("written as %q", got)
 	}
 }
 
-// An application's file may have more in it than one client's settings, under names of its own.
-func TestSettingsOfFrameworks(t *testing.T) {
+// One application file can configure several clients, using prefixes or a framework's names.
+func TestImportsSeveralClientsFromOneFile(t *testing.T) {
 	t.Parallel()
 	const clients = `scenario: clients
 duration: 1 min
@@ -165,7 +164,7 @@ consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 1 
 			"spring.kafka.producer.batch-size=32KB\nspring.kafka.consumer.heartbeat-interval=2s\nspring.kafka.consumer.properties.fetch.min.bytes=1\nserver.port=8080",
 	} {
 		files := map[string]string{"broker.env": env, "app.properties": app}
-		s, problems := withFiles(clients, files)
+		s, problems := parseWithFiles(clients, files)
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", name, problems)
 			continue
@@ -177,14 +176,13 @@ consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 1 
 		if s.Topics[0].Config.RetentionTime != 24*time.Hour {
 			t.Errorf("the environment of a broker is not read: %v", s.Topics[0].Config.RetentionTime)
 		}
-		if again, problems := Scenario("again.yaml", []byte(clients), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || again.SHA256 != s.SHA256 {
+		if reparsed, problems := Scenario("again.yaml", []byte(clients), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || reparsed.SHA256 != s.SHA256 {
 			t.Errorf("%s: what is kept means something else: %v, %+v", name, problems, s.Files)
 		}
 	}
 }
 
-// A scenario may say something else than a framework does by itself.
-func TestKeysComeBeforeAFramework(t *testing.T) {
+func TestScenarioKeysOverrideFrameworkDefaults(t *testing.T) {
 	t.Parallel()
 	for file, app := range map[string]string{
 		"spring.properties":  "spring.kafka.consumer.max-poll-records=20\nspring.kafka.listener.concurrency=7",
@@ -193,27 +191,29 @@ func TestKeysComeBeforeAFramework(t *testing.T) {
 	} {
 		for protocol, want := range map[string]scenario.Protocol{"eager": scenario.Eager, "cooperative": scenario.Cooperative, "consumer": scenario.ConsumerProtocol} {
 			keys := "members: 2, protocol: " + protocol + ", commit: after_processing, config: {file: " + file + "},"
-			s, problems := withFiles(strings.Replace(small, "members: 2,", keys, 1), map[string]string{file: app})
+			s, problems := parseWithFiles(strings.Replace(smallScenario, "members: 2,", keys, 1), map[string]string{file: app})
 			if len(problems) > 0 {
 				t.Errorf("%s: %v", file, problems)
 			} else if g := &s.Groups[0]; g.Members != 2 || g.Protocol != want || g.Commit != scenario.CommitAfterProcessing || g.Config.MaxPollRecords != 20 {
 				t.Errorf("%s: the group is %+v", file, g)
 			}
 		}
-		goClient := strings.Replace(small, "members: 2,", "members: 2, client: franz-go, config: {file: "+file+"},", 1)
-		if _, problems := withFiles(goClient, map[string]string{file: app}); len(problems) > 0 {
+		goClient := strings.Replace(smallScenario, "members: 2,", "members: 2, client: franz-go, config: {file: "+file+"},", 1)
+		if _, problems := parseWithFiles(goClient, map[string]string{file: app}); len(problems) > 0 {
 			t.Errorf("%s for franz-go: %v", file, problems)
 		}
 	}
 }
 
-// clusterWith is the small scenario with a config of its cluster, on line 3.
-func clusterWith(config string) string {
-	return strings.Replace(small, "{brokers: 3,", "{config: {"+config+"}, brokers: 3,", 1)
+// scenarioWithClusterConfig returns smallScenario with the given cluster config, which is on line
+// 3.
+func scenarioWithClusterConfig(config string) string {
+	return strings.Replace(smallScenario, "{brokers: 3,", "{config: {"+config+"}, brokers: 3,", 1)
 }
 
-// A mistake in a file is told with the line of the file, and what counts is never left out.
-func TestMistakesInFilesOfSettings(t *testing.T) {
+// An error in an imported file is reported with its line number, and a setting that affects the
+// results is never silently ignored.
+func TestReportsErrorsInSettingsFiles(t *testing.T) {
 	t.Parallel()
 	for file, want := range map[string]string{
 		"\nmin.insync.replicas=two": `test.yaml:3:26: server.properties:2: min.insync.replicas: "two" is not a whole number; Kafka takes plain numbers without units here`,
@@ -221,32 +221,32 @@ func TestMistakesInFilesOfSettings(t *testing.T) {
 		"linger.ms=5":               "server.properties:1: linger.ms is a producer setting; it belongs in a producer's config",
 		"compression.type=zstd": "server.properties:1: compression.type is not modelled: brokers compress every batch again, " +
 			"which costs them time and changes the size of what they store; write compression.type: producer to go on without",
-		lines(10_000, "a%d=1\n"): "file: server.properties, line 501: more than 500 settings",
+		repeatLine(10_000, "a%d=1\n"): "file: server.properties, line 501: more than 500 settings",
 	} {
-		_, problems := withFiles(clusterWith("file: server.properties"), map[string]string{"server.properties": file})
+		_, problems := parseWithFiles(scenarioWithClusterConfig("file: server.properties"), map[string]string{"server.properties": file})
 		if len(problems) != 1 || !strings.Contains(problems[0].Error(), want) {
 			t.Errorf("%.40q: %v\nwant %s", file, problems, want)
 		}
 	}
-	if _, problems := withFiles(clusterWith("file: server.properties, compression.type: producer"), map[string]string{"server.properties": "compression.type=zstd"}); len(problems) > 0 {
+	if _, problems := parseWithFiles(scenarioWithClusterConfig("file: server.properties, compression.type: producer"), map[string]string{"server.properties": "compression.type=zstd"}); len(problems) > 0 {
 		t.Errorf("a setting beside file does not come first: %v", problems)
 	}
-	if _, problems := Scenario("test.yaml", []byte(clusterWith("fetch.max.bytes: 104857600")), Options{}); len(problems) > 0 {
+	if _, problems := Scenario("test.yaml", []byte(scenarioWithClusterConfig("fetch.max.bytes: 104857600")), Options{}); len(problems) > 0 {
 		t.Errorf("a limit that nothing reaches is refused: %v", problems)
 	}
-	if _, problems := withFiles(clusterWith("file: other.properties"), nil); len(problems) != 1 || !strings.Contains(problems[0].Message, "file: there is no other.properties") {
+	if _, problems := parseWithFiles(scenarioWithClusterConfig("file: other.properties"), nil); len(problems) != 1 || !strings.Contains(problems[0].Message, "file: there is no other.properties") {
 		t.Errorf("a file that is not there: %v", problems)
 	}
-	if _, problems := Scenario("stdin", []byte(clusterWith("file: x")), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot be read where the scenario has no place of its own") {
+	if _, problems := Scenario("stdin", []byte(scenarioWithClusterConfig("file: x")), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot be read where the scenario has no place of its own") {
 		t.Errorf("a scenario without a place: %v", problems)
 	}
 }
 
-// What stands beside a file counts, in whatever unit the file has it.
-func TestSettingsBesideAFileReplaceTheirSynonyms(t *testing.T) {
+// An inline setting overrides the file even if the file uses a synonym with another unit.
+func TestInlineSettingsOverrideSynonymsInFile(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		file, beside string
+		file, inline string
 		want         func(*scenario.TopicConfig) time.Duration
 	}{
 		{"log.retention.ms=604800000", "log.retention.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
@@ -256,28 +256,29 @@ func TestSettingsBesideAFileReplaceTheirSynonyms(t *testing.T) {
 		{"log.roll.ms=60000", "log.roll.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.SegmentTime }},
 		{"log.flush.interval.ms=60000", "log.flush.scheduler.interval.ms: 3600000", func(c *scenario.TopicConfig) time.Duration { return c.FlushTime }},
 	} {
-		s, problems := withFiles(clusterWith("file: x, "+c.beside), map[string]string{"x": c.file})
+		s, problems := parseWithFiles(scenarioWithClusterConfig("file: x, "+c.inline), map[string]string{"x": c.file})
 		if len(problems) > 0 {
-			t.Errorf("%s: %v", c.beside, problems)
+			t.Errorf("%s: %v", c.inline, problems)
 		} else if got := c.want(&s.Topics[0].Config); got != time.Hour {
-			t.Errorf("%s beside %q means %v", c.beside, c.file, got)
+			t.Errorf("%s beside %q means %v", c.inline, c.file, got)
 		}
 	}
-	s, problems := withFiles(clusterWith("file: x"), map[string]string{"x": "log.retention.hours=1\nlog.retention.minutes=30"})
+	s, problems := parseWithFiles(scenarioWithClusterConfig("file: x"), map[string]string{"x": "log.retention.hours=1\nlog.retention.minutes=30"})
 	if len(problems) > 0 || s.Topics[0].Config.RetentionTime != 30*time.Minute {
 		t.Errorf("within a file the finest unit counts: %v", problems)
 	}
 }
 
-func TestSettingsOfOtherClients(t *testing.T) {
+func TestLibrdkafkaSettingSuggestsKafkaName(t *testing.T) {
 	t.Parallel()
 	const pasted = "request.required.acks: all, socket.keepalive.enable: true, log.connection.close: false"
-	_, problems := Scenario("test.yaml", []byte(strings.Replace(small, "rate: 10/s,", "rate: 10/s, config: {"+pasted+"},", 1)), Options{})
-	only(t, problems, "librdkafka's request.required.acks is Kafka's acks")
+	_, problems := Scenario("test.yaml", []byte(strings.Replace(smallScenario, "rate: 10/s,", "rate: 10/s, config: {"+pasted+"},", 1)), Options{})
+	checkSingleProblem(t, problems, "librdkafka's request.required.acks is Kafka's acks")
 }
 
-// A group's protocol and commits follow from its settings where the scenario does not say them.
-func TestKeysThatFollowFromSettings(t *testing.T) {
+// A group's protocol and commit mode are derived from its settings, unless the scenario sets those
+// keys.
+func TestGroupKeysAreDerivedFromSettings(t *testing.T) {
 	t.Parallel()
 	for config, want := range map[string]struct {
 		protocol scenario.Protocol
@@ -289,13 +290,13 @@ func TestKeysThatFollowFromSettings(t *testing.T) {
 		"group.protocol: classic, enable.auto.commit: true":         {scenario.Eager, scenario.CommitAfterProcessing},
 		"group.protocol: consumer, enable.auto.commit: false":       {scenario.ConsumerProtocol, scenario.CommitAfterEachPoll},
 	} {
-		s := mustParse(t, strings.Replace(small, "members: 2,", "members: 2, config: {"+config+"},", 1))
+		s := mustParse(t, strings.Replace(smallScenario, "members: 2,", "members: 2, config: {"+config+"},", 1))
 		if g := &s.Groups[0]; g.Protocol != want.protocol || g.Commit != want.commit {
 			t.Errorf("%q: protocol %v, commit %v", config, g.Protocol, g.Commit)
 		}
 	}
-	inFile := strings.Replace(small, "members: 2,", "members: 2, protocol: cooperative, config: {file: x},", 1)
-	if s, problems := withFiles(inFile, map[string]string{"x": "group.protocol=consumer"}); len(problems) > 0 || s.Groups[0].Protocol != scenario.Cooperative {
+	inFile := strings.Replace(smallScenario, "members: 2,", "members: 2, protocol: cooperative, config: {file: x},", 1)
+	if s, problems := parseWithFiles(inFile, map[string]string{"x": "group.protocol=consumer"}); len(problems) > 0 || s.Groups[0].Protocol != scenario.Cooperative {
 		t.Errorf("a group's own protocol does not come before that of a file: %v", problems)
 	}
 	for keys, want := range map[string]string{
@@ -303,25 +304,26 @@ func TestKeysThatFollowFromSettings(t *testing.T) {
 		"protocol: eager, config: {group.protocol: consumer}":                          `group.protocol is "consumer", and protocol: says "eager"; write group.protocol: classic`,
 		"commit: after_processing, config: {enable.auto.commit: false}":                "enable.auto.commit is false, and commit: after_processing is what members do where it is true",
 	} {
-		_, problems := Scenario("test.yaml", []byte(strings.Replace(small, "members: 2,", "members: 2, "+keys+",", 1)), Options{})
+		_, problems := Scenario("test.yaml", []byte(strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+",", 1)), Options{})
 		if len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
 			t.Errorf("%s: %v", keys, problems)
 		}
 	}
 }
 
-// What is left out of the hash at its default is in it at any other value, 0 included.
-func TestAZeroIsNotADefault(t *testing.T) {
+// A setting that is omitted from the hash at its default must be included at any other value,
+// including 0.
+func TestZeroSettingChangesHash(t *testing.T) {
 	t.Parallel()
-	usual := mustParse(t, small).SHA256
+	baseHash := mustParse(t, smallScenario).SHA256
 	for _, set := range []string{"topics.0.config.flush.ms=0", "producers.0.config.socket.connection.setup.timeout.ms=0", "topics.0.config.max.message.bytes=0"} {
-		if mustParse(t, small, set).SHA256 == usual {
+		if mustParse(t, smallScenario, set).SHA256 == baseHash {
 			t.Errorf("%s means what a scenario without it means", set)
 		}
 	}
 }
 
-func TestSettingsAreKeptAsWrittenAndStayOutOfTheHash(t *testing.T) {
+func TestDefaultValuedSettingsAreListedButNotHashed(t *testing.T) {
 	t.Parallel()
 	const plain = `scenario: settings
 duration: 1 s

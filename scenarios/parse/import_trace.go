@@ -13,23 +13,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A traceFile is the traffic that was found in a file.
-type traceFile struct {
-	points  []scenario.RatePoint
-	begins  string        // what the clock shows at the first point; "" where it has no clock
-	step    time.Duration // between two rows, as a rule
-	inBytes bool          // the file has bytes per second, which points have as records
-	notes   []string      // how it was read, where that is not plain
-	doubts  []string      // what it may mean instead
+// A rateTrace is a time series of record rates that was read from a file.
+type rateTrace struct {
+	points    []scenario.RatePoint
+	startTime string        // wall-clock time of the first point; "" if times are relative
+	step      time.Duration // median interval between rows
+	inBytes   bool          // the file is in bytes per second; points are converted to records per second
+	notes     []string      // non-obvious choices made while reading the file
+	caveats   []string      // ways in which the file may have been misinterpreted
 }
 
-// parseTrace reads a trace from a CSV file or an answer of Prometheus: a time and a rate a
-// row, each with its unit or in seconds and records a second. Times of a clock count from
-// the first one. Where a row has no rate the line between its neighbours goes on, and before
-// the first rate that one holds. record is the mean size of a record, for rates in bytes.
-func parseTrace(source []byte, column string, record unit.Bytes) (*traceFile, error) {
-	if len(source) > maxTraceSource {
-		return nil, fmt.Errorf("%d bytes; a trace has at most %d", len(source), maxTraceSource)
+// parseTrace parses a rate trace from a CSV file or a Prometheus response. Each row has a time and
+// a rate, with units or else in seconds and records per second. Wall-clock times are relative to
+// the first row. Missing rates are interpolated linearly, and the first rate also applies to all
+// earlier times. meanRecordSize converts rates in bytes.
+func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateTrace, error) {
+	if len(source) > maxTraceFileBytes {
+		return nil, fmt.Errorf("%d bytes; a trace has at most %d", len(source), maxTraceFileBytes)
 	}
 	t, err := timeseries.Read(source)
 	if err != nil {
@@ -37,17 +37,17 @@ func parseTrace(source []byte, column string, record unit.Bytes) (*traceFile, er
 	}
 	times := t.Times()
 	if times.At[0] != 0 {
-		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that there is a rate from the start", t.Place(0), quantity.FormatDuration(times.At[0]))
+		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that there is a rate from the start", t.Location(0), quantity.FormatDuration(times.At[0]))
 	}
 	m, rates, err := t.Sum(column)
 	if err != nil {
 		return nil, err
 	}
-	f := &traceFile{notes: t.Notes}
-	if times.Clock {
-		f.begins = times.Moment.String()
+	f := &rateTrace{notes: t.Notes}
+	if times.IsWallClock {
+		f.startTime = times.ClockTime.String()
 	}
-	if err := f.weigh(m, rates, record); err != nil {
+	if err := f.applyColumnUnit(m, rates, meanRecordSize); err != nil {
 		return nil, err
 	}
 	for i, rate := range rates {
@@ -60,47 +60,49 @@ func parseTrace(source []byte, column string, record unit.Bytes) (*traceFile, er
 			err = fmt.Errorf("more than %d points; leave some out", maxTracePoints)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", t.Place(i), err)
+			return nil, fmt.Errorf("%s: %w", t.Location(i), err)
 		}
 		f.points = append(f.points, scenario.RatePoint{At: times.At[i], Rate: unit.Rate(rate)})
 	}
 	if len(f.points) == 0 {
 		return nil, errors.New("no rate in it; write a line for each time, as in 60,100 for 100 records a second after a minute")
 	}
-	f.close(times.At)
+	f.fillGaps(times.At)
 	return f, nil
 }
 
-// weigh makes records of bytes, and takes over what is to be said of a column.
-func (f *traceFile) weigh(m timeseries.Meaning, rates []float64, record unit.Bytes) error {
+// applyColumnUnit converts rates in bytes to rates in records, and collects the column's notes and
+// caveats.
+func (f *rateTrace) applyColumnUnit(m timeseries.HeadingInfo, rates []float64, meanRecordSize unit.Bytes) error {
 	switch {
 	case m.Unit == timeseries.Seconds:
 		return errors.New("a column of times and none of rates; say which one has the rate, as in column: messages/s")
-	case m.Unit == timeseries.Bytes && record == 0:
-		return errFollows
+	case m.Unit == timeseries.Bytes && meanRecordSize == 0:
+		return errAlreadyReported
 	case m.Unit == timeseries.Bytes:
 		f.inBytes = true
 		for i := range rates {
-			rates[i] /= float64(record)
+			rates[i] /= float64(meanRecordSize)
 		}
 	}
-	if m.Of > timeseries.Out {
-		f.doubts = append(f.doubts, "its only column is no traffic by its heading, and is taken as records a second")
+	if m.Subject > timeseries.Egress {
+		f.caveats = append(f.caveats, "its only column is no traffic by its heading, and is taken as records a second")
 	}
 	if m.Note != "" {
 		f.notes = append(f.notes, m.Note)
 	}
-	if m.Doubt != "" {
-		f.doubts = append(f.doubts, m.Doubt)
+	if m.Warning != "" {
+		f.caveats = append(f.caveats, m.Warning)
 	}
 	return nil
 }
 
-// close fills the time before the first rate and names long gaps. at are the times of all rows.
-func (f *traceFile) close(at []time.Duration) {
+// fillGaps extends the first rate back to time 0 and adds a note for each long gap. times holds the
+// times of all rows.
+func (f *rateTrace) fillGaps(times []time.Duration) {
 	var steps []time.Duration
-	for i := 1; i < len(at); i++ {
-		steps = append(steps, at[i]-at[i-1])
+	for i := 1; i < len(times); i++ {
+		steps = append(steps, times[i]-times[i-1])
 	}
 	if slices.Sort(steps); len(steps) > 0 {
 		f.step = steps[(len(steps)-1)/2]
@@ -110,20 +112,21 @@ func (f *traceFile) close(at []time.Duration) {
 		f.points = slices.Insert(f.points, 0, scenario.RatePoint{Rate: first.Rate})
 	}
 	const (
-		regular = 10 // rows: fewer may have been written by hand, with lines between them in mind
-		long    = 5  // rows: shorter gaps hardly change a day
+		minRows    = 10 // a shorter file may be handwritten, with intentional interpolation
+		minGapRows = 5  // shorter gaps barely affect the results
 	)
-	for i := 2; i < len(f.points) && len(at) >= regular; i++ {
+	for i := 2; i < len(f.points) && len(times) >= minRows; i++ {
 		from, to := f.points[i-1].At, f.points[i].At
-		if gap := to - from; gap > long*f.step && gap > at[len(at)-1]/20 {
+		if gap := to - from; gap > minGapRows*f.step && gap > times[len(times)-1]/20 {
 			f.notes = append(f.notes, fmt.Sprintf("no rate from %s to %s; a straight line takes its place", quantity.FormatDuration(from), quantity.FormatDuration(to)))
 		}
 	}
 }
 
-// short says that the file ends long before a run does, as it does where hours are taken for
-// seconds. Years repeat a day.
-func (f *traceFile) short(run time.Duration) []string {
+// endsEarlyCaveats returns a caveat if the trace ends long before the run, as happens when hours
+// are read as seconds. Runs of 30 days or more repeat one day, so the trace only has to cover a
+// day.
+func (f *rateTrace) endsEarlyCaveats(run time.Duration) []string {
 	last := f.points[len(f.points)-1]
 	if run >= 30*scenario.Day {
 		run = scenario.Day
@@ -132,7 +135,7 @@ func (f *traceFile) short(run time.Duration) []string {
 		return nil
 	}
 	text := fmt.Sprintf("it ends after %s, and the run takes %s; its last rate, %.4g/s, holds from then on", quantity.FormatDuration(last.At), quantity.FormatDuration(run), float64(last.Rate))
-	if f.begins == "" {
+	if f.startTime == "" {
 		text += `. If its times are no seconds, write their unit into their heading, as in "minutes"`
 	}
 	return []string{text}

@@ -8,12 +8,13 @@ import (
 	"time"
 )
 
-// aDay is a day's column: 10 a second, and 1,000 at noon.
-func aDay(heading string, time func(hour int) string, first int) string {
+// hourlyTraceCSV returns a 24-hour trace with 10 records per second, and 1,000 at noon. Rows before
+// firstHour have no rate.
+func hourlyTraceCSV(heading string, time func(hour int) string, firstHour int) string {
 	text := heading + "\n"
 	for hour := range 24 {
 		switch {
-		case hour < first:
+		case hour < firstHour:
 			text += time(hour) + ",\n"
 		case hour == 12:
 			text += time(hour) + ",1000\n"
@@ -24,26 +25,26 @@ func aDay(heading string, time func(hour int) string, first int) string {
 	return text
 }
 
-// Each file says a rate at a time; what is said of how it was read comes with it.
-func TestTrafficMeansWhatItMeansToWhoSavedIt(t *testing.T) {
+// Each case checks the rate at one time and the message about how the file was interpreted.
+func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 	t.Parallel()
 	number := func(hour int) string { return fmt.Sprint(hour) }
 	clock := func(hour int) string { return fmt.Sprintf("2026-03-31 %02d:00", hour) }
 	const noon = 12 * time.Hour
 	for name, c := range map[string]struct {
-		source string
-		at     time.Duration
-		rate   float64
-		said   string
+		source   string
+		at       time.Duration
+		rate     float64
+		messages string
 	}{
 		"a rate per minute":             {"time,Messages (per minute)\n14:00,72000\n15:00,72000\n", 0, 1200, ""},
 		"a rate per hour, in German":    {"Zeit;Nachrichten/Stunde\n14:00;4320000\n15:00;4320000\n", 0, 1200, ""},
 		"a rate per nobody knows what":  {"time,messages per shift\n14:00,1200\n15:00,1200\n", 0, 1200, `has the time "per shift", which is not understood`},
 		"bytes, of records of 100":      {"Time,Bytes in per second\n14:00,120000\n15:00,120000\n", 0, 1200, ""},
-		"hours of a day":                {aDay("Hour of day,records/s", number, 0), noon, 1000, ""},
-		"hours, in German":              {aDay("Stunde,records/s", number, 0), noon, 1000, ""},
-		"hours that are called nothing": {aDay("t,records/s", number, 0), 12 * time.Second, 1000, "it ends after 23 s, and the run takes 24 h"},
-		"empty first hours":             {aDay("Time,records/s", clock, 6), noon, 1000, "no rate before 6 h; the first one, 10/s, holds until then"},
+		"hours of a day":                {hourlyTraceCSV("Hour of day,records/s", number, 0), noon, 1000, ""},
+		"hours, in German":              {hourlyTraceCSV("Stunde,records/s", number, 0), noon, 1000, ""},
+		"hours that are called nothing": {hourlyTraceCSV("t,records/s", number, 0), 12 * time.Second, 1000, "it ends after 23 s, and the run takes 24 h"},
+		"empty first hours":             {hourlyTraceCSV("Time,records/s", clock, 6), noon, 1000, "no rate before 6 h; the first one, 10/s, holds until then"},
 		"empty last hours":              {"Time,records/s\n0:00,10\n1:00,10\n2:00,10\n3:00,10\n4:00,20\n23:00,\n", 23 * time.Hour, 20, "it ends after 4 h"},
 		"ten hours without a value":     {"Time,records/s\n0:00,10\n1:00,10\n2:00,10\n3:00,10\n13:00,20\n14:00,20\n15:00,20\n16:00,20\n17:00,20\n23:00,20\n", 8 * time.Hour, 15, "no rate from 3 h to 13 h; a straight line takes its place"},
 		"a heading in a comment":        {"# time,records/min\n14:00,72000\n15:00,72000\n", 0, 1200, ""},
@@ -67,18 +68,18 @@ func TestTrafficMeansWhatItMeansToWhoSavedIt(t *testing.T) {
 			continue
 		}
 		run := f.points[len(f.points)-1].At
-		if strings.HasPrefix(c.said, "it ends") {
+		if strings.HasPrefix(c.messages, "it ends") {
 			run = 24 * time.Hour
 		}
-		said := strings.Join(append(append(f.notes, f.doubts...), f.short(run)...), "\n")
-		if got := f.rateAt(c.at); math.Abs(got-c.rate) > 1e-6 || !strings.Contains(said, c.said) || c.said == "" && said != "" {
-			t.Errorf("%s: %g/s at %v, want %g/s; said is %q, want %q", name, got, c.at, c.rate, said, c.said)
+		messages := strings.Join(append(append(f.notes, f.caveats...), f.endsEarlyCaveats(run)...), "\n")
+		if got := f.rateAt(c.at); math.Abs(got-c.rate) > 1e-6 || !strings.Contains(messages, c.messages) || c.messages == "" && messages != "" {
+			t.Errorf("%s: %g/s at %v, want %g/s; said is %q, want %q", name, got, c.at, c.rate, messages, c.messages)
 		}
 	}
 }
 
-// rateAt is the rate on the line between two points.
-func (f *traceFile) rateAt(at time.Duration) float64 {
+// rateAt returns the rate at a time, interpolated linearly between points.
+func (f *rateTrace) rateAt(at time.Duration) float64 {
 	before := f.points[0]
 	for _, p := range f.points {
 		if p.At >= at && p.At > before.At {
@@ -89,11 +90,10 @@ func (f *traceFile) rateAt(at time.Duration) float64 {
 	return float64(before.Rate)
 }
 
-// A column that is there twice is not taken without a word.
-func TestTwoColumnsOfOneName(t *testing.T) {
+func TestWarnsAboutDuplicateTraceColumn(t *testing.T) {
 	t.Parallel()
 	f, err := parseTrace([]byte("time,in,in\n0:00,1,2\n"), "in", 100)
-	if err != nil || len(f.doubts) != 1 || !strings.Contains(f.doubts[0], `2 columns are called "in", and the first is taken`) {
+	if err != nil || len(f.caveats) != 1 || !strings.Contains(f.caveats[0], `2 columns are called "in", and the first is taken`) {
 		t.Errorf("%+v, %v", f, err)
 	}
 }

@@ -19,13 +19,13 @@ import (
 
 // Options are the optional inputs of Scenario. The zero value is valid.
 type Options struct {
-	// Overrides replace values of the file before anything is validated.
+	// Overrides replace values in the scenario file before it is validated.
 	Overrides []scenario.Override
 	// Added is another file whose topics, producers, consumers and users are appended to the
 	// scenario's own (plan --add).
 	Added *scenario.File
-	// ReadFile reads the files that the scenario names. If it is nil, no other file is read, and a
-	// trace's file: is listed as unsupported.
+	// ReadFile reads the files that the scenario refers to. If it is nil, no other file is read,
+	// and a trace's file: key is listed as unsupported.
 	ReadFile ReadFile
 }
 
@@ -33,41 +33,41 @@ type Options struct {
 // nil and every problem of the file, in file order. Messages refer to the file by name. Features
 // that a model cannot simulate are listed in Spec.Unsupported.
 func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
-	source = yamltree.Plain(source)
-	r := &reader{file: name, overrides: o.Overrides, taken: make(map[string]bool)}
-	r.read = r.keeping(o.ReadFile)
-	root := loadYAML(r, source, place{})
+	source = yamltree.NormalizeText(source)
+	r := &parser{file: name, overrides: o.Overrides, acceptedSettings: make(map[string]bool)}
+	r.readFile = r.recordingReader(o.ReadFile)
+	root := loadYAML(r, source, position{})
 	if root == nil {
-		return nil, r.sorted()
+		return nil, r.sortedProblems()
 	}
 	if root.kind != mapNode {
 		if root.kind == emptyNode {
-			r.problem(root.at, "the file is empty; a scenario has at least scenario, duration, cluster and topics, and `kafkasim init` writes one to begin with")
-			return nil, r.sorted()
+			r.errorf(root.pos, "the file is empty; a scenario has at least scenario, duration, cluster and topics, and `kafkasim init` writes one to begin with")
+			return nil, r.sortedProblems()
 		}
-		r.problem(root.at, "the scenario is %s; it must be a map with the keys %s", root.noun(), scenarioShape(&fileScenario{}).keys())
-		return nil, r.sorted()
+		r.errorf(root.pos, "the scenario is %s; it must be a map with the keys %s", root.describe(), scenarioSchema(&rawScenario{}).keyList())
+		return nil, r.sortedProblems()
 	}
-	if r.applyAll(root); o.Added != nil {
-		r.add(root, o.Added)
+	if r.applyOverrides(root); o.Added != nil {
+		r.mergeAddedFile(root, o.Added)
 	}
-	if r.settings(root); r.lacking {
-		return nil, r.sorted()
+	if r.preprocessSettings(root); r.importFailed {
+		return nil, r.sortedProblems()
 	}
 	s := &resolver{
-		reader: r, root: root, file: &fileScenario{}, spec: &scenario.Spec{Source: name, Text: diag.RedactYAML(string(source)), Overrides: scenario.RedactOverrides(o.Overrides)},
-		profiles: make(map[string]*scenario.Hardware), exoduses: make(map[[2]int]exodus),
+		parser: r, root: root, file: &rawScenario{}, spec: &scenario.Spec{Source: name, Text: diag.RedactYAML(string(source)), Overrides: scenario.RedactOverrides(o.Overrides)},
+		profiles: make(map[string]*scenario.Hardware), evacuations: make(map[[2]int]evacuationResult),
 	}
-	s.file.kafka = root.get("services") == nil
-	scenarioShape(s.file).read(r, "scenario", root)
+	s.file.needsTopics = root.get("services") == nil
+	scenarioSchema(s.file).decode(r, "scenario", root)
 	s.resolve()
 	if len(r.problems) > 0 {
-		return nil, r.sorted()
+		return nil, r.sortedProblems()
 	}
-	s.listUnsupported()
-	s.warnOfSettings()
-	s.listWarnings()
-	s.spec.Files = r.keptFiles()
+	s.collectUnsupported()
+	s.warnAboutSettings()
+	s.collectWarnings()
+	s.spec.Files = r.filesToStore()
 	s.spec.SHA256 = s.spec.ComputeHash()
 	return s.spec, nil
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// example is the scenario of docs/contract.md, with what it leaves out filled in.
-func example(t *testing.T) string {
+// exampleScenario returns the scenario from docs/contract.md, completed with the parts that the
+// page omits.
+func exampleScenario(t *testing.T) string {
 	t.Helper()
 	source, err := os.ReadFile("testdata/example.yaml")
 	if err != nil {
@@ -20,17 +21,17 @@ func example(t *testing.T) string {
 	return string(source)
 }
 
-// mustParse parses a good scenario.
+// mustParse parses a scenario with overrides and fails the test if it is invalid.
 func mustParse(t *testing.T, source string, set ...string) *scenario.Spec {
 	t.Helper()
-	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: overrides(t, set...)})
+	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: mustParseOverrides(t, set...)})
 	if len(problems) > 0 {
 		t.Fatalf("Parse finds problems:\n%s", RenderProblems([]byte(source), problems))
 	}
 	return spec
 }
 
-func overrides(t *testing.T, set ...string) []scenario.Override {
+func mustParseOverrides(t *testing.T, set ...string) []scenario.Override {
 	t.Helper()
 	var all []scenario.Override
 	for _, text := range set {
@@ -43,19 +44,19 @@ func overrides(t *testing.T, set ...string) []scenario.Override {
 	return all
 }
 
-// refused returns the problems of a scenario that Parse must refuse.
-func refused(t *testing.T, source string, set ...string) string {
+// mustReject returns the rendered problems of a scenario and fails the test if it is valid.
+func mustReject(t *testing.T, source string, set ...string) string {
 	t.Helper()
-	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: overrides(t, set...)})
+	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: mustParseOverrides(t, set...)})
 	if spec != nil || len(problems) == 0 {
 		t.Fatal("Parse accepts it")
 	}
 	return RenderProblems([]byte(source), problems)
 }
 
-func TestExampleMeansWhatItSays(t *testing.T) {
+func TestParsesExampleScenario(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, example(t))
+	s := mustParse(t, exampleScenario(t))
 	if s.Name != "leader-crash-acks-1" || s.Duration != 2*time.Minute || s.Drain != time.Minute || s.Warmup != 10*time.Second || s.Replications != 200 || s.Seed != 1 {
 		t.Errorf("head: %+v", s)
 	}
@@ -96,7 +97,7 @@ func TestExampleMeansWhatItSays(t *testing.T) {
 	}
 }
 
-const small = `scenario: small
+const smallScenario = `scenario: small
 duration: 1 min
 cluster: {brokers: 3, racks: [east, west, north]}
 topics:
@@ -108,9 +109,9 @@ consumers:
   - {group: readers, topics: [my.log, my-events], members: 2, processing: {time: 1 ms}}
 `
 
-func TestDefaults(t *testing.T) {
+func TestAppliesDefaults(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, small)
+	s := mustParse(t, smallScenario)
 	if s.Drain != time.Minute || s.Warmup != 0 || s.Replications != 20 || s.Seed != 1 {
 		t.Errorf("head: %+v", s)
 	}
@@ -125,7 +126,7 @@ func TestDefaults(t *testing.T) {
 	if len(g.Topics) != 2 || g.Topics[0] != 0 || g.Topics[1] != 1 {
 		t.Errorf("topics are %v, want ascending indices", g.Topics)
 	}
-	if mustParse(t, small, "cluster.kafka=4.0").Clusters[0].ELR {
+	if mustParse(t, smallScenario, "cluster.kafka=4.0").Clusters[0].ELR {
 		t.Error("ELR is on in 4.0; it is the default from 4.1")
 	}
 	if len(s.Unsupported) > 0 {
@@ -133,7 +134,7 @@ func TestDefaults(t *testing.T) {
 	}
 }
 
-func TestTargets(t *testing.T) {
+func TestResolvesFaultTargets(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		fault string
@@ -156,7 +157,7 @@ func TestTargets(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := mustParse(t, small+"faults: [{at: 1 s, kind: "+c.fault+"}]\n")
+			s := mustParse(t, smallScenario+"faults: [{at: 1 s, kind: "+c.fault+"}]\n")
 			if got := s.Faults[0].Target; got != c.want {
 				t.Errorf("target %+v, want %+v", got, c.want)
 			}
@@ -164,9 +165,9 @@ func TestTargets(t *testing.T) {
 	}
 }
 
-func TestFaultForms(t *testing.T) {
+func TestParsesKindSpecificFaultKeys(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, small+`faults:
+	s := mustParse(t, smallScenario+`faults:
   - {at: 1 s, kind: partition, between: [[broker 1], [broker 2, controller 101, clients]], duration: 5 s}
   - {at: 1 s, kind: network_delay, between: [[broker 1], [broker 2]], delay: 50 ms, jitter: 5 ms}
   - {at: 1 s, kind: network_loss, target: broker 1, loss: 5 %}
@@ -190,9 +191,9 @@ func TestFaultForms(t *testing.T) {
 	}
 }
 
-func TestRateShapes(t *testing.T) {
+func TestParsesRateShapes(t *testing.T) {
 	t.Parallel()
-	rate := func(text string) string { return strings.Replace(small, "rate: 10/s", "rate: "+text, 1) }
+	rate := func(text string) string { return strings.Replace(smallScenario, "rate: 10/s", "rate: "+text, 1) }
 	c := mustParse(t, rate("{shape: diurnal, peak: 1M/s, peak_to_trough: 5, weekend: 80 %, bursts: [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]}")).Producers[0].Rate
 	if c.Shape != scenario.DiurnalRate || c.Peak != 1e6 || c.Trough != 2e5 || c.Period != scenario.Day || c.Weekend != 0.8 || len(c.Bursts) != 1 || c.Bursts[0].Decay != 5*time.Minute {
 		t.Errorf("diurnal: %+v", c)
@@ -221,10 +222,10 @@ func TestRateShapes(t *testing.T) {
 	}
 }
 
-func TestProblemsPointAtTheirCharacter(t *testing.T) {
+func TestProblemColumnsCountRunes(t *testing.T) {
 	t.Parallel()
 	source := "scenario: größe-ok\ndescription: ä ö ü\nduration: 1 min\ncluster: {brokers: 3, controllerz: 1}\r\ntopics:\n  - {name: é, partitions: x, replication_factor: 1}\n"
-	text := refused(t, source)
+	text := mustReject(t, source)
 	for _, want := range []string{
 		"test.yaml:4:23: unknown key \"controllerz\"",
 		"    4 | cluster: {brokers: 3, controllerz: 1}\n      |                       ^\n",
@@ -237,30 +238,30 @@ func TestProblemsPointAtTheirCharacter(t *testing.T) {
 	}
 }
 
-func TestManyProblemsAreCut(t *testing.T) {
+func TestProblemListIsTruncated(t *testing.T) {
 	t.Parallel()
-	source := small + "faults:\n" + strings.Repeat("  - {at: 1 s, kind: broker_crush}\n", 5_000)
-	text := refused(t, source)
+	source := smallScenario + "faults:\n" + strings.Repeat("  - {at: 1 s, kind: broker_crush}\n", 5_000)
+	text := mustReject(t, source)
 	if !strings.Contains(text, "4900 more problems are not listed") || strings.Count(text, "broker_crush\" is not known") != maxProblems {
 		t.Errorf("the list ends with %s", text[len(text)-200:])
 	}
 }
 
-func TestHashFollowsMeaning(t *testing.T) {
+func TestHashIgnoresFormattingButNotValues(t *testing.T) {
 	t.Parallel()
-	base := mustParse(t, small).SHA256
+	base := mustParse(t, smallScenario).SHA256
 	if len(base) != 64 {
 		t.Fatalf("hash %q", base)
 	}
 	same := map[string]string{
-		"comments":      "# hello\n" + small,
-		"description":   strings.Replace(small, "duration:", "description: words\nduration:", 1),
-		"unit":          strings.Replace(small, "1 min", "60 s", 1),
-		"default":       strings.Replace(small, "brokers: 3,", "brokers: 3, controllers: 1, kafka: \"4.3\",", 1),
-		"a broker list": strings.Replace(small, "brokers: 3,", "brokers: [{}, {}, {hardware: container}],", 1),
-		"kafka default": strings.Replace(small, "rate: 10/s,", "rate: 10/s, config: {acks: all},", 1),
-		"topic order":   strings.Replace(small, "[my.log, my-events]", "[my-events, my.log]", 1),
-		"layout":        strings.Replace(small, "cluster: {brokers: 3, racks: [east, west, north]}", "cluster:\n  racks:\n    - east\n    - west\n    - north\n  brokers: 3", 1),
+		"comments":      "# hello\n" + smallScenario,
+		"description":   strings.Replace(smallScenario, "duration:", "description: words\nduration:", 1),
+		"unit":          strings.Replace(smallScenario, "1 min", "60 s", 1),
+		"default":       strings.Replace(smallScenario, "brokers: 3,", "brokers: 3, controllers: 1, kafka: \"4.3\",", 1),
+		"a broker list": strings.Replace(smallScenario, "brokers: 3,", "brokers: [{}, {}, {hardware: container}],", 1),
+		"kafka default": strings.Replace(smallScenario, "rate: 10/s,", "rate: 10/s, config: {acks: all},", 1),
+		"topic order":   strings.Replace(smallScenario, "[my.log, my-events]", "[my-events, my.log]", 1),
+		"layout":        strings.Replace(smallScenario, "cluster: {brokers: 3, racks: [east, west, north]}", "cluster:\n  racks:\n    - east\n    - west\n    - north\n  brokers: 3", 1),
 	}
 	for name, source := range same {
 		if got := mustParse(t, source).SHA256; got != base {
@@ -271,12 +272,12 @@ func TestHashFollowsMeaning(t *testing.T) {
 		"duration=61 s", "seed=2", "replications=3", "cluster.racks=[a, b, c]", "topics.my-events.partitions=5",
 		"producers.app.config.acks=1", "cluster.hardware=m7g.xlarge", "consumers.readers.processing.time=2 ms",
 	} {
-		if mustParse(t, small, set).SHA256 == base {
+		if mustParse(t, smallScenario, set).SHA256 == base {
 			t.Errorf("--set %s leaves the hash as it is", set)
 		}
 	}
-	withFault := small + "faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\nobjectives:\n  - max(lag.time)<5 min\n"
-	moved := strings.ReplaceAll(small+"\n\nfaults:\n\n  - {at: 1000 ms, kind: broker_crash, target:   broker   1}\nobjectives: [max( lag.time ) < 300 s]\n", "\n\n", "\n\n\n")
+	withFault := smallScenario + "faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\nobjectives:\n  - max(lag.time)<5 min\n"
+	moved := strings.ReplaceAll(smallScenario+"\n\nfaults:\n\n  - {at: 1000 ms, kind: broker_crash, target:   broker   1}\nobjectives: [max( lag.time ) < 300 s]\n", "\n\n", "\n\n\n")
 	if mustParse(t, withFault).SHA256 != mustParse(t, moved).SHA256 {
 		t.Error("where a fault stands, or how an objective is laid out, changes the hash")
 	}

@@ -10,98 +10,99 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A resolver makes a Spec of what was read: it fills in defaults, follows names
-// and checks what needs more than one value. Where a value had a problem it goes
-// on without it, so that one mistake is reported once.
+// A resolver builds a Spec from the decoded file. It applies defaults, resolves references and
+// validates combinations of values. It skips invalid values, so that each mistake is reported only
+// once.
 type resolver struct {
-	*reader
-	file *fileScenario
+	*parser
+	file *rawScenario
 	root *node
 	spec *scenario.Spec
-	// Indices by name, of the first where there are several.
-	topicsNamed    map[string][]int
-	topicsAlike    map[string][]topicRange // by their name as written, with a *
-	producersNamed map[string]int
-	groupsNamed    map[string]int
-	servicesNamed  map[string]int
-	noNames        map[string]bool               // what topics, producers and groups are called and may not be
-	profiles       map[string]*scenario.Hardware // by name: each is read once
-	exoduses       map[[2]int]exodus             // by the clusters that evacuations lead from and to
-	writers        []*value[fileProducer]        // that say only how groups write what they forward
-	added          map[*fileFault][]int          // brokers, by the fault that adds them
-	quotas         map[string]scenario.Quota     // of users
-	userNames      []string
-	pools          []nodePool // that groups run on
-	references     int        // topics that producers and groups name, each as often
+	// Indexes into the Spec by name. If a name is duplicated, the first entry wins.
+	topicsByName          map[string][]int
+	topicsByPattern       map[string][]topicRange // repeated topics by their name pattern, such as events-*
+	producersByName       map[string]int
+	groupsByName          map[string]int
+	servicesByName        map[string]int
+	invalidNames          map[string]bool               // invalid names of topics, producers and groups, already reported
+	profiles              map[string]*scenario.Hardware // cache of hardware profiles by name
+	evacuations           map[[2]int]evacuationResult   // cache keyed by source and destination cluster
+	settingsOnlyProducers []*yamlValue[rawProducer]     // entries that only configure the producer of a group or service
+	addedBrokers          map[*rawFault][]int           // IDs of the brokers that each add_brokers fault adds
+	userQuotas            map[string]scenario.Quota     // by user name
+	userNames             []string
+	nodePools             []nodePool // node pools that consumer groups run on
+	topicReferences       int        // total number of topic references by producers and groups
 }
 
 func (s *resolver) resolve() {
 	f, spec := s.file, s.spec
-	spec.Name, spec.Description = f.name.is, f.description.is
-	spec.Duration = f.duration.is
-	spec.Drain = f.drain.or(time.Minute)
-	spec.Warmup = f.warm.or(0)
-	spec.Replications = f.replications.or(20)
-	spec.Seed = f.seed.or(1)
-	if f.warm.known && f.duration.known && spec.Warmup >= spec.Duration {
-		s.problem(f.warm.node.at, "warmup: %s is not shorter than the duration of %s; nothing would be left to report",
+	spec.Name, spec.Description = f.name.val, f.description.val
+	spec.Duration = f.duration.val
+	spec.Drain = f.drain.orDefault(time.Minute)
+	spec.Warmup = f.warmup.orDefault(0)
+	spec.Replications = f.replications.orDefault(20)
+	spec.Seed = f.seed.orDefault(1)
+	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {
+		s.errorf(f.warmup.node.pos, "warmup: %s is not shorter than the duration of %s; nothing would be left to report",
 			quantity.FormatDuration(spec.Warmup), quantity.FormatDuration(spec.Duration))
 	}
-	s.precision()
-	s.clusters()
-	s.topics()
-	s.users()
-	s.operators()
-	s.producers()
-	s.services()
-	s.groups()
-	s.backoffs()
-	s.requests()
-	s.warnOfServices()
-	s.faults()
-	s.alerts()
-	s.objectives()
+	s.resolvePrecision()
+	s.resolveClusters()
+	s.resolveTopics()
+	s.resolveUsers()
+	s.resolveOperators()
+	s.resolveProducers()
+	s.resolveServices()
+	s.resolveGroups()
+	s.resolveBackoffModes()
+	s.resolveRequestSources()
+	s.warnAboutServices()
+	s.resolveFaults()
+	s.resolveAlerts()
+	s.resolveObjectives()
 }
 
-func (s *resolver) precision() {
+func (s *resolver) resolvePrecision() {
 	f := &s.file.precision
-	if !f.known {
+	if !f.valid {
 		return
 	}
-	p := &scenario.Precision{RelativeError: f.is.relativeError.is, MaxTime: f.is.maxTime.or(time.Minute)}
-	if f.is.metric.known {
-		ref, err := s.metricReference(f.is.metric.is)
+	p := &scenario.Precision{RelativeError: f.val.relativeError.val, MaxTime: f.val.maxTime.orDefault(time.Minute)}
+	if f.val.metric.valid {
+		ref, err := s.parseMetricRef(f.val.metric.val)
 		if err != nil {
-			s.problem(f.is.metric.node.at, "metric: %v", err)
+			s.errorf(f.val.metric.node.pos, "metric: %v", err)
 		}
 		p.Metric = ref.text
 	}
 	s.spec.Precision = p
 }
 
-// noteNoName remembers what an entry is called that may not be called so.
-func (s *resolver) noteNoName(n *value[string]) {
-	if n.given() && n.node.kind == scalarNode {
-		if s.noNames == nil {
-			s.noNames = make(map[string]bool)
+// recordInvalidName records the invalid name of an entry, so that references to it are not reported
+// as further errors.
+func (s *resolver) recordInvalidName(n *yamlValue[string]) {
+	if n.isSet() && n.node.kind == scalarNode {
+		if s.invalidNames == nil {
+			s.invalidNames = make(map[string]bool)
 		}
-		s.noNames[n.node.text] = true
+		s.invalidNames[n.node.text] = true
 	}
 }
 
-// uniqueNames reports every name that an earlier one has already.
-func (s *resolver) uniqueNames(what string, names []*value[string]) {
+// checkUniqueNames reports each name that duplicates an earlier one.
+func (s *resolver) checkUniqueNames(noun string, names []*yamlValue[string]) {
 	first := make(map[string]*node, len(names))
 	for _, n := range names {
-		if !n.known {
-			s.noteNoName(n)
+		if !n.valid {
+			s.recordInvalidName(n)
 			continue
 		}
-		if before, again := first[n.is]; again {
-			s.problem(n.node.at, "the %s %s is defined twice, first %s; names must be unique", what, n.is, before.at.where())
+		if previous, duplicate := first[n.val]; duplicate {
+			s.errorf(n.node.pos, "the %s %s is defined twice, first %s; names must be unique", noun, n.val, previous.pos.describe())
 			continue
 		}
-		first[n.is] = n.node
+		first[n.val] = n.node
 	}
 }
 
@@ -115,33 +116,33 @@ func (s *resolver) clusterNames() []string {
 	return names
 }
 
-// clusterOf finds the cluster that an entry names; -1 where it names none. Good
-// is false if it names one that does not exist, which is reported.
-func (s *resolver) clusterOf(name *value[string]) (index int, good bool) {
-	if !name.given() {
+// lookupCluster returns the index of the named cluster, or -1 if the key is absent. ok is false if
+// the name is invalid or unknown, in which case a problem has been reported.
+func (s *resolver) lookupCluster(name *yamlValue[string]) (index int, ok bool) {
+	if !name.isSet() {
 		return -1, true
 	}
-	if !name.known {
+	if !name.valid {
 		return -1, false
 	}
 	names := s.clusterNames()
 	if len(names) == 0 {
-		s.problem(name.node.at, "cluster: there is one cluster and it has no name; remove the key, or write clusters: {%s: {...}}", name.is)
+		s.errorf(name.node.pos, "cluster: there is one cluster and it has no name; remove the key, or write clusters: {%s: {...}}", name.val)
 		return -1, false
 	}
-	i := slices.Index(names, name.is)
+	i := slices.Index(names, name.val)
 	if i < 0 {
-		s.problem(name.node.at, "cluster: there is no cluster %s; %s", name.is, didYouMean(name.is, names, "clusters"))
+		s.errorf(name.node.pos, "cluster: there is no cluster %s; %s", name.val, didYouMean(name.val, names, "clusters"))
 		return -1, false
 	}
 	return i, true
 }
 
-// topic finds a topic by name, in a cluster if that is not -1. The error
-// continues a sentence about the name.
-func (s *resolver) topic(name string, cluster int) (int, error) {
+// lookupTopic returns the index of the named topic in a cluster, or in any cluster if cluster is
+// -1. The error text is meant to follow the topic name in a message.
+func (s *resolver) lookupTopic(name string, cluster int) (int, error) {
 	found := -1
-	for _, i := range s.topicsNamed[name] {
+	for _, i := range s.topicsByName[name] {
 		switch {
 		case cluster >= 0 && s.spec.Topics[i].Cluster != cluster:
 		case found >= 0 && s.spec.Topics[found].Cluster != s.spec.Topics[i].Cluster:
@@ -153,29 +154,31 @@ func (s *resolver) topic(name string, cluster int) (int, error) {
 	switch {
 	case found >= 0:
 		return found, nil
-	case s.noNames[name]:
-		return 0, errFollows
+	case s.invalidNames[name]:
+		return 0, errAlreadyReported
 	}
 	var names []string
-	for _, t := range s.spec.Topics[:min(len(s.spec.Topics), maxCompared)] {
+	for _, t := range s.spec.Topics[:min(len(s.spec.Topics), maxSuggestionCandidates)] {
 		if t.Name != "" && (cluster < 0 || t.Cluster == cluster) {
 			names = append(names, t.Name)
 		}
 	}
-	return 0, fmt.Errorf("does not exist; %s", s.near(name, names, "topics"))
+	return 0, fmt.Errorf("does not exist; %s", s.suggestName(name, names, "topics"))
 }
 
-// near is didYouMean while its answer will be read.
-func (s *resolver) near(name string, known []string, nouns string) string {
-	if s.tooMany() {
+// suggestName calls didYouMean, unless there are already too many problems for the message to be
+// shown.
+func (s *resolver) suggestName(name string, known []string, nouns string) string {
+	if s.hasTooManyProblems() {
 		return "choose one of the " + nouns
 	}
 	return didYouMean(name, known, nouns)
 }
 
-// firstNames are the names that a message may compare or list.
-func firstNames[T any](all []T, name func(*T) string) []string {
-	all = all[:min(len(all), maxCompared)]
+// candidateNames returns the non-empty names among the first maxSuggestionCandidates items, for use
+// in suggestions.
+func candidateNames[T any](all []T, name func(*T) string) []string {
+	all = all[:min(len(all), maxSuggestionCandidates)]
 	names := make([]string, 0, len(all))
 	for i := range all {
 		if n := name(&all[i]); n != "" {
@@ -185,11 +188,11 @@ func firstNames[T any](all []T, name func(*T) string) []string {
 	return names
 }
 
-// indexByName finds the first entry of each name.
+// indexByName maps each name to the index of the first item that has it.
 func indexByName[T any](all []T, name func(*T) string) map[string]int {
 	index := make(map[string]int, len(all))
 	for i := range all {
-		if _, there := index[name(&all[i])]; !there {
+		if _, exists := index[name(&all[i])]; !exists {
 			index[name(&all[i])] = i
 		}
 	}

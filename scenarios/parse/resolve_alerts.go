@@ -10,56 +10,56 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// alerts reads the rule files, and how they are scraped.
-func (s *resolver) alerts() {
-	for _, name := range s.file.alerts.is {
-		if name.known {
-			s.ruleFile(name.is, name.node.at)
+// resolveAlerts reads the Prometheus rule files and the scrape configuration.
+func (s *resolver) resolveAlerts() {
+	for _, name := range s.file.alerts.val {
+		if name.valid {
+			s.loadRuleFile(name.val, name.node.pos)
 		}
 	}
 	for _, o := range s.overrides {
-		if o.Path == scenario.AddAlerts {
-			s.ruleFile(o.Value, place{})
+		if o.Path == scenario.AddAlertsPath {
+			s.loadRuleFile(o.Value, position{})
 		}
 	}
-	f := &s.file.scrape.is
-	if s.spec.Scrape.Interval = f.interval.is; f.interval.is%time.Second != 0 {
-		s.problem(f.interval.node.at, "interval: %s is no whole number of seconds", quantity.FormatDuration(f.interval.is))
+	f := &s.file.scrape.val
+	if s.spec.Scrape.Interval = f.interval.val; f.interval.val%time.Second != 0 {
+		s.errorf(f.interval.node.pos, "interval: %s is no whole number of seconds", quantity.FormatDuration(f.interval.val))
 	}
-	for _, l := range f.labels.is {
+	for _, l := range f.labels.val {
 		if !regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9_]*$`).MatchString(l.Name) || slices.Contains([]string{"job", "instance", "pod"}, l.Name) {
-			s.problem(place{line: l.Line, column: l.Column}, "labels: %s cannot be the label of all targets; write letters, digits and _, and name jobs under jobs", quantity.Quote(l.Name))
+			s.errorf(position{line: l.Line, column: l.Column}, "labels: %s cannot be the label of all targets; write letters, digits and _, and name jobs under jobs", quantity.Quote(l.Name))
 		}
 		s.spec.Scrape.Labels = append(s.spec.Scrape.Labels, scenario.Label{Name: l.Name, Value: l.Value})
 	}
-	for _, l := range f.jobs.is {
+	for _, l := range f.jobs.val {
 		if jobs := []string{scenario.JobKafka, scenario.JobExporter, scenario.JobBurrow, scenario.JobMinion, scenario.JobKubelet, scenario.JobClients}; !slices.Contains(jobs, l.Name) {
-			s.problem(place{line: l.Line, column: l.Column}, "jobs: there is no job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "the jobs"))
+			s.errorf(position{line: l.Line, column: l.Column}, "jobs: there is no job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "the jobs"))
 		}
 		s.spec.Scrape.Jobs = append(s.spec.Scrape.Jobs, scenario.Label{Name: l.Name, Value: l.Value})
 	}
 }
 
-func (s *resolver) ruleFile(name string, at place) {
+func (s *resolver) loadRuleFile(name string, pos position) {
 	if slices.ContainsFunc(s.spec.Alerts, func(f scenario.RuleFile) bool { return f.Name == name }) {
 		return
 	}
-	if s.read == nil {
-		s.problem(at, "alerts: %s cannot be read from here; name it with --alerts", name)
+	if s.readFile == nil {
+		s.errorf(pos, "alerts: %s cannot be read from here; name it with --alerts", name)
 		return
 	}
-	if _, err := s.read(name); err != nil {
-		s.problem(at, "alerts: %v", err)
+	if _, err := s.readFile(name); err != nil {
+		s.errorf(pos, "alerts: %v", err)
 		return
 	}
-	f := s.kept(name)
-	f.text = rulesAlone(f.text)
+	f := s.importedFileByName(name)
+	f.text = stripNonRuleDocuments(f.text)
 	s.spec.Alerts = append(s.spec.Alerts, scenario.RuleFile{Name: name, Text: f.text})
 }
 
-// rulesAlone empties the documents of a manifest that have no rules, as a baseline keeps the text and they
-// may be Secrets. Lines keep their numbers.
-func rulesAlone(text string) string {
+// stripNonRuleDocuments blanks the YAML documents that contain no Prometheus rules, preserving line
+// numbers. The text is stored in baselines, and the other documents may be Secrets.
+func stripNonRuleDocuments(text string) string {
 	var out strings.Builder
 	from := 0
 	for _, cut := range append(regexp.MustCompile(`(?m)^---`).FindAllStringIndex(text, -1), []int{len(text), len(text)}) {

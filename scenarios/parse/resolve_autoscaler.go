@@ -10,155 +10,155 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// autoscaler resolves an autoscaler: defaults, and what goes with what.
-func (s *resolver) autoscaler(f *fileAutoscaler) *autoscale.Config {
+// resolveAutoscaler applies an autoscaler's defaults and validates its parameters.
+func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 	a := &autoscale.Config{
-		Kind: f.kind.is, Interval: f.interval.or(15 * time.Second),
-		MetricDelay: f.metricDelay.is, Startup: f.startup.is,
+		Kind: f.kind.val, Interval: f.interval.orDefault(15 * time.Second),
+		MetricDelay: f.metricDelay.val, Startup: f.startup.val,
 		Parameters: make(map[string]float64), Flags: make(map[string]bool), Words: make(map[string]string),
 	}
-	if f.from.known && s.read == nil {
-		s.unsupported(f.from.node, "an autoscaler from a file where files cannot be read; write what it says")
+	if f.from.valid && s.readFile == nil {
+		s.markUnsupported(f.from.node, "an autoscaler from a file where files cannot be read; write what it says")
 		a.Kind, a.Min, a.Max = "fixed", 1, maxClients
 		return a
 	}
-	if !f.kind.known {
-		a.Max = maxClients // whatever members are given, they are not to blame
+	if !f.kind.valid {
+		a.Max = maxClients // avoid a follow-up error about the number of members
 		return a
 	}
 	if a.Kind == "schedule" {
-		s.schedule(a, f)
+		s.resolveSchedule(a, f)
 	} else {
-		s.autoscalerBounds(a, f)
+		s.resolveAutoscalerBounds(a, f)
 	}
-	s.autoscalerMetric(a, f)
-	for i := range f.of.Keys {
-		s.autoscalerKey(a, &f.of.Keys[i], &f.values[i])
+	s.resolveAutoscalerMetric(a, f)
+	for i := range f.kindInfo.Keys {
+		s.resolveAutoscalerParam(a, &f.kindInfo.Keys[i], &f.params[i])
 	}
-	a.Behavior, a.Also = s.behavior(a, f), s.also(f)
-	s.autoscalerConflicts(a, f)
+	a.Behavior, a.Also = s.resolveHPABehavior(a, f), s.resolveExtraMetrics(f)
+	s.checkAutoscalerConflicts(a, f)
 	return a
 }
 
-func (s *resolver) autoscalerKey(a *autoscale.Config, k *autoscale.Key, given *value[scaled]) {
-	var otherwise scaled
-	if k.Standard != "" {
-		otherwise, _ = parseKey(k, k.Standard, a.Metric) // the tables' own defaults parse: a test sees to it
+func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.Key, given *yamlValue[autoscalerParam]) {
+	var defaultValue autoscalerParam
+	if k.Default != "" {
+		defaultValue, _ = parseAutoscalerParam(k, k.Default, a.Metric) // a test checks that all defaults parse
 	}
-	v := given.or(otherwise)
+	v := given.orDefault(defaultValue)
 	switch {
-	case k.Later && (!given.known || v == otherwise && a.DividesUnasked()):
+	case k.OmitDefault && (!given.valid || v == defaultValue && a.DefaultsToAverageValue()):
 	case k.Name == "target":
 		a.Target = v.number
-		if given.known && v.number <= 0 {
-			s.problem(given.node.at, "target: it is 0; write what one member is to have, above 0")
+		if given.valid && v.number <= 0 {
+			s.errorf(given.node.pos, "target: it is 0; write what one member is to have, above 0")
 		}
-	case k.Unit == autoscale.Flag:
+	case k.Type == autoscale.BoolValue:
 		a.Flags[k.Name] = v.word == "true"
-	case k.Unit == autoscale.Word:
+	case k.Type == autoscale.EnumValue:
 		a.Words[k.Name] = v.word
 	default:
 		a.Parameters[k.Name] = v.number
 	}
 }
 
-// autoscalerConflicts finds parameters that do not go together.
-func (s *resolver) autoscalerConflicts(a *autoscale.Config, f *fileAutoscaler) {
-	// pkg/scalers/kafka_scaler.go, parseKafkaMetadata
+// checkAutoscalerConflicts reports parameters that cannot be combined.
+func (s *resolver) checkAutoscalerConflicts(a *autoscale.Config, f *rawAutoscaler) {
+	// KEDA rejects these combinations (pkg/scalers/kafka_scaler.go, parseKafkaMetadata).
 	if a.Flags["limit_to_partitions_with_lag"] {
 		for _, other := range []string{"allow_idle_consumers", "ensure_even_distribution_of_partitions"} {
 			if a.Flags[other] {
-				s.problem(f.at(other), "%s: KEDA refuses it together with limit_to_partitions_with_lag; keep one", other)
+				s.errorf(f.keyPosition(other), "%s: KEDA refuses it together with limit_to_partitions_with_lag; keep one", other)
 			}
 		}
 	}
 	if idle, given := a.Parameters["idle_replica_count"]; given && int(idle) >= a.Min {
-		s.problem(f.at("idle_replica_count"), "idle_replica_count: %v is not less than the min of %d, so that it would never count; write a larger min, or remove it", idle, a.Min)
+		s.errorf(f.keyPosition("idle_replica_count"), "idle_replica_count: %v is not less than the min of %d, so that it would never count; write a larger min, or remove it", idle, a.Min)
 	}
 }
 
-func (s *resolver) autoscalerBounds(a *autoscale.Config, f *fileAutoscaler) {
-	least := 1
-	if f.of.Sleeps {
-		least = 0
+func (s *resolver) resolveAutoscalerBounds(a *autoscale.Config, f *rawAutoscaler) {
+	defaultMin := 1
+	if f.kindInfo.CanScaleToZero {
+		defaultMin = 0
 	}
-	a.Min, a.Max = f.min.or(least), f.max.or(f.of.Most)
+	a.Min, a.Max = f.min.orDefault(defaultMin), f.max.orDefault(f.kindInfo.DefaultMax)
 	if a.Kind == "fixed" {
-		a.Max = f.max.or(a.Min)
+		a.Max = f.max.orDefault(a.Min)
 	}
-	if !f.max.given() && a.Max == 0 {
-		s.problem(f.node.at, "max is missing in an autoscaler of kind %s; add the most members that it may have, as in max: 12", a.Kind)
+	if !f.max.isSet() && a.Max == 0 {
+		s.errorf(f.node.pos, "max is missing in an autoscaler of kind %s; add the most members that it may have, as in max: 12", a.Kind)
 		return
 	}
-	if f.min.known && a.Max > 0 && a.Min > a.Max {
-		s.problem(f.min.node.at, "min: %d is more than the max of %d", a.Min, a.Max)
+	if f.min.valid && a.Max > 0 && a.Min > a.Max {
+		s.errorf(f.min.node.pos, "min: %d is more than the max of %d", a.Min, a.Max)
 	}
-	if f.min.known && a.Min == 0 && !f.of.Sleeps {
-		s.problem(f.min.node.at, "min: 0 members would never grow; only keda starts from none, so write at least 1")
+	if f.min.valid && a.Min == 0 && !f.kindInfo.CanScaleToZero {
+		s.errorf(f.min.node.pos, "min: 0 members would never grow; only keda starts from none, so write at least 1")
 	}
 }
 
-func (s *resolver) autoscalerMetric(a *autoscale.Config, f *fileAutoscaler) {
-	metrics := f.of.Metrics
-	a.Metric = f.metric.is
+func (s *resolver) resolveAutoscalerMetric(a *autoscale.Config, f *rawAutoscaler) {
+	metrics := f.kindInfo.Metrics
+	a.Metric = f.metric.val
 	switch {
-	case f.metric.known && len(metrics) == 0:
-		s.problem(f.metric.node.at, "metric: an autoscaler of kind %s follows none; remove it", a.Kind)
-	case f.metric.known:
+	case f.metric.valid && len(metrics) == 0:
+		s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s follows none; remove it", a.Kind)
+	case f.metric.valid:
 		if !slices.Contains(metrics, a.Metric) {
-			s.problem(f.metric.node.at, "metric: an autoscaler of kind %s follows %s; write that", a.Kind, strings.Join(metrics, ", "))
+			s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s follows %s; write that", a.Kind, strings.Join(metrics, ", "))
 		}
-	case f.metric.given():
-	case f.of.Usual != "":
-		a.Metric = f.of.Usual
+	case f.metric.isSet():
+	case f.kindInfo.DefaultMetric != "":
+		a.Metric = f.kindInfo.DefaultMetric
 	case metrics != nil:
-		s.problem(f.node.at, "metric is missing in an autoscaler of kind %s; add one of %s", a.Kind, strings.Join(metrics, ", "))
+		s.errorf(f.node.pos, "metric is missing in an autoscaler of kind %s; add one of %s", a.Kind, strings.Join(metrics, ", "))
 	}
 }
 
-// also resolves the further metrics.
-func (s *resolver) also(f *fileAutoscaler) (all []autoscale.Followed) {
-	for i := range f.also.is {
-		x := &f.also.is[i].is
-		if !x.metric.known || !x.target.known {
+// resolveExtraMetrics resolves the additional metrics under an autoscaler's also: key.
+func (s *resolver) resolveExtraMetrics(f *rawAutoscaler) (all []autoscale.MetricTarget) {
+	for i := range f.extraMetrics.val {
+		x := &f.extraMetrics.val[i].val
+		if !x.metric.valid || !x.target.valid {
 			continue
 		}
-		target, err := parseInMetric(x.target.is, x.metric.is)
+		target, err := parseMetricTarget(x.target.val, x.metric.val)
 		switch {
 		case err != nil:
-			s.problem(x.target.node.at, "target: %s %v", quantity.Quote(x.target.is), err)
+			s.errorf(x.target.node.pos, "target: %s %v", quantity.Quote(x.target.val), err)
 		case target <= 0:
-			s.problem(x.target.node.at, "target: it is 0; write one above 0")
+			s.errorf(x.target.node.pos, "target: it is 0; write one above 0")
 		}
-		all = append(all, autoscale.Followed{Metric: x.metric.is, Type: x.kind.is, Target: target})
+		all = append(all, autoscale.MetricTarget{Metric: x.metric.val, Type: x.targetType.val, Target: target})
 	}
 	return all
 }
 
-// behavior is the block of an autoscaler: as Kubernetes writes it, or in parameters of its own;
-// nil where the file says nothing of it.
-func (s *resolver) behavior(a *autoscale.Config, f *fileAutoscaler) *autoscale.Behavior {
-	if !f.of.Pods {
+// resolveHPABehavior returns an autoscaler's scaling behavior, from either a Kubernetes behavior
+// block or the scale_up_* and scale_down_* parameters. It returns nil if neither is given.
+func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *autoscale.Behavior {
+	if !f.kindInfo.UsesHPA {
 		return nil
 	}
-	own := f.behaviorKey()
+	param := f.firstBehaviorParam()
 	switch {
-	case !f.behavior.given() && own == nil:
+	case !f.behavior.isSet() && param == nil:
 		return nil
-	case f.behavior.given() && own != nil:
-		s.problem(own.at, "behavior says how members are added and removed, and so does this; keep one of them")
+	case f.behavior.isSet() && param != nil:
+		s.errorf(param.pos, "behavior says how members are added and removed, and so does this; keep one of them")
 		return nil
 	}
-	b := autoscale.OrdinaryBehavior(a.Parameters["tolerance"])
-	if own != nil {
-		f.ownRules(&b.Up, a, "scale_up_")
-		f.ownRules(&b.Down, a, "scale_down_")
+	b := autoscale.DefaultBehavior(a.Parameters["tolerance"])
+	if param != nil {
+		f.applyBehaviorParams(&b.Up, a, "scale_up_")
+		f.applyBehaviorParams(&b.Down, a, "scale_down_")
 	} else {
-		f.behavior.is.up.is.fill(&b.Up)
-		f.behavior.is.down.is.fill(&b.Down)
+		f.behavior.val.scaleUp.val.applyTo(&b.Up)
+		f.behavior.val.scaleDown.val.applyTo(&b.Down)
 	}
-	for _, p := range f.of.Keys { // the block has them now, however it was written
-		if p.OfBehavior() {
+	for _, p := range f.kindInfo.Keys { // the Behavior now holds these parameters
+		if p.IsBehaviorKey() {
 			delete(a.Parameters, p.Name)
 			delete(a.Words, p.Name)
 		}
@@ -166,22 +166,24 @@ func (s *resolver) behavior(a *autoscale.Config, f *fileAutoscaler) *autoscale.B
 	return &b
 }
 
-// behaviorKey is the first parameter that only a behavior block has; nil without one.
-func (f *fileAutoscaler) behaviorKey() *node {
-	for i, p := range f.of.Keys {
-		if f.values[i].given() && p.OfBehavior() {
-			return f.values[i].node
+// firstBehaviorParam returns the first scale_up_* or scale_down_* behavior parameter that is set,
+// or nil.
+func (f *rawAutoscaler) firstBehaviorParam() *node {
+	for i, p := range f.kindInfo.Keys {
+		if f.params[i].isSet() && p.IsBehaviorKey() {
+			return f.params[i].node
 		}
 	}
 	return nil
 }
 
-// ownRules are those that parameters give. One of members and share that is given stands alone.
-func (f *fileAutoscaler) ownRules(r *autoscale.ScalingRules, a *autoscale.Config, prefix string) {
+// applyBehaviorParams fills r from the parameters that start with prefix. If only one of pods and
+// percent is set, the default of the other is dropped.
+func (f *rawAutoscaler) applyBehaviorParams(r *autoscale.ScalingRules, a *autoscale.Config, prefix string) {
 	r.Window = time.Duration(a.Parameters[prefix+"stabilization_window"] * float64(time.Second))
-	r.Select = map[string]autoscale.Selection{"max": autoscale.MostChange, "min": autoscale.LeastChange, "disabled": autoscale.NoChange}[a.Words[prefix+"select_policy"]]
+	r.Select = map[string]autoscale.SelectPolicy{"max": autoscale.SelectMax, "min": autoscale.SelectMin, "disabled": autoscale.SelectDisabled}[a.Words[prefix+"select_policy"]]
 	members, share := int(a.Parameters[prefix+"pods"]), a.Parameters[prefix+"percent"]
-	switch countsGiven, shareGiven := f.gives(prefix+"pods"), f.gives(prefix+"percent"); {
+	switch countsGiven, shareGiven := f.hasParam(prefix+"pods"), f.hasParam(prefix+"percent"); {
 	case countsGiven && !shareGiven && members > 0:
 		share = 0
 	case shareGiven && !countsGiven && share > 0:
@@ -196,41 +198,42 @@ func (f *fileAutoscaler) ownRules(r *autoscale.ScalingRules, a *autoscale.Config
 		r.Policies = append(r.Policies, autoscale.ScalingPolicy{Share: share, Period: period})
 	}
 	if len(r.Policies) == 0 {
-		r.Select = autoscale.NoChange
+		r.Select = autoscale.SelectDisabled
 	}
 }
 
-func (f *fileAutoscaler) gives(name string) bool {
-	i := slices.IndexFunc(f.of.Keys, func(p autoscale.Key) bool { return p.Name == name })
-	return i >= 0 && f.values[i].known
+func (f *rawAutoscaler) hasParam(name string) bool {
+	i := slices.IndexFunc(f.kindInfo.Keys, func(p autoscale.Key) bool { return p.Name == name })
+	return i >= 0 && f.params[i].valid
 }
 
-// schedule resolves the steps of a day, and finds the fewest and the most members in it.
-func (s *resolver) schedule(a *autoscale.Config, f *fileAutoscaler) {
-	for _, own := range []*value[int]{&f.min, &f.max} {
-		if own.given() {
-			s.problem(own.node.at, "the steps of a schedule say how many members there are, and nothing else does; remove it")
+// resolveSchedule resolves the steps of a daily schedule, and derives the minimum and maximum
+// number of members from them.
+func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
+	for _, bound := range []*yamlValue[int]{&f.min, &f.max} {
+		if bound.isSet() {
+			s.errorf(bound.node.pos, "the steps of a schedule say how many members there are, and nothing else does; remove it")
 		}
 	}
-	if len(f.steps.is) == 0 {
-		s.problem(f.node.at, "steps is missing in an autoscaler of kind schedule; add some, as in steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
+	if len(f.steps.val) == 0 {
+		s.errorf(f.node.pos, "steps is missing in an autoscaler of kind schedule; add some, as in steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
 		return
 	}
-	for i := range f.steps.is {
-		step := &f.steps.is[i].is
-		if !step.at.known || !step.members.known {
+	for i := range f.steps.val {
+		step := &f.steps.val[i].val
+		if !step.at.valid || !step.members.valid {
 			continue
 		}
-		if step.at.is >= scenario.Day {
-			s.problem(step.at.node.at, "at: %s is not a time of the day; write one below 24 h, as each day is like the other", quantity.FormatDuration(step.at.is))
+		if step.at.val >= scenario.Day {
+			s.errorf(step.at.node.pos, "at: %s is not a time of the day; write one below 24 h, as each day is like the other", quantity.FormatDuration(step.at.val))
 		}
-		if n := len(a.Steps); n > 0 && step.at.is <= a.Steps[n-1].At {
-			s.problem(step.at.node.at, "at: %s is not after the %s of the step before it; put them in order", quantity.FormatDuration(step.at.is), quantity.FormatDuration(a.Steps[n-1].At))
+		if n := len(a.Steps); n > 0 && step.at.val <= a.Steps[n-1].At {
+			s.errorf(step.at.node.pos, "at: %s is not after the %s of the step before it; put them in order", quantity.FormatDuration(step.at.val), quantity.FormatDuration(a.Steps[n-1].At))
 		}
-		a.Steps = append(a.Steps, autoscale.MembersAt{At: step.at.is, Members: step.members.is})
-		if a.Min == 0 || step.members.is < a.Min {
-			a.Min = step.members.is
+		a.Steps = append(a.Steps, autoscale.ScheduleStep{At: step.at.val, Members: step.members.val})
+		if a.Min == 0 || step.members.val < a.Min {
+			a.Min = step.members.val
 		}
-		a.Max = max(a.Max, step.members.is)
+		a.Max = max(a.Max, step.members.val)
 	}
 }

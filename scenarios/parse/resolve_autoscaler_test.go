@@ -9,58 +9,58 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 )
 
-// autoscaled is what the small scenario's group has for an autoscaler.
-func autoscaled(t *testing.T, autoscaler string) *autoscale.Config {
+// mustParseAutoscaler parses smallScenario with the given autoscaler and returns its config.
+func mustParseAutoscaler(t *testing.T, autoscaler string) *autoscale.Config {
 	t.Helper()
-	return mustParse(t, small, "consumers.readers.autoscaler="+autoscaler).Groups[0].Autoscaler
+	return mustParse(t, smallScenario, "consumers.readers.autoscaler="+autoscaler).Groups[0].Autoscaler
 }
 
-// What can be pasted from a ScaledObject means what the language's own names mean.
-func TestKedasNamesMeanOurs(t *testing.T) {
+// Keys pasted from a ScaledObject are equivalent to the scenario's own key names.
+func TestKEDAKeyNamesAreAliases(t *testing.T) {
 	t.Parallel()
-	theirs := autoscaled(t, `{kind: keda, lagThreshold: "1000", pollingInterval: 20, cooldownPeriod: 60, minReplicaCount: 1, maxReplicaCount: 7, metricType: Value, excludePersistentLag: "true"}`)
-	ours := autoscaled(t, `{kind: keda, lag_threshold: 1000, polling_interval: 20 s, cooldown_period: 1 min, min: 1, max: 7, metric_type: value, exclude_persistent_lag: true}`)
-	if !reflect.DeepEqual(theirs, ours) {
-		t.Errorf("%+v, want %+v", theirs, ours)
+	kedaStyle := mustParseAutoscaler(t, `{kind: keda, lagThreshold: "1000", pollingInterval: 20, cooldownPeriod: 60, minReplicaCount: 1, maxReplicaCount: 7, metricType: Value, excludePersistentLag: "true"}`)
+	native := mustParseAutoscaler(t, `{kind: keda, lag_threshold: 1000, polling_interval: 20 s, cooldown_period: 1 min, min: 1, max: 7, metric_type: value, exclude_persistent_lag: true}`)
+	if !reflect.DeepEqual(kedaStyle, native) {
+		t.Errorf("%+v, want %+v", kedaStyle, native)
 	}
-	if ours.Max != 7 || ours.Parameters["polling_interval"] != 20 || ours.Words["metric_type"] != "value" || !ours.Flags["exclude_persistent_lag"] {
-		t.Errorf("%+v", ours)
+	if native.Max != 7 || native.Parameters["polling_interval"] != 20 || native.Words["metric_type"] != "value" || !native.Flags["exclude_persistent_lag"] {
+		t.Errorf("%+v", native)
 	}
 }
 
 func TestSetOverridesAnAutoscalerKeyUnderEitherName(t *testing.T) {
 	t.Parallel()
 	for written, set := range map[string]string{"maxReplicaCount": "max", "max": "maxReplicaCount"} {
-		spec := mustParse(t, small, "consumers.readers.autoscaler={kind: keda, lag_threshold: 10, "+written+": 4}", "consumers.readers.autoscaler."+set+"=7")
+		spec := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: keda, lag_threshold: 10, "+written+": 4}", "consumers.readers.autoscaler."+set+"=7")
 		if got := spec.Groups[0].Autoscaler.Max; got != 7 {
 			t.Errorf("%s: 4 with --set %s=7 gives a maximum of %d", written, set, got)
 		}
 	}
 }
 
-func TestABehaviorBlockIsThereIfSomethingOfItIs(t *testing.T) {
+func TestAnyBehaviorKeyCreatesBehaviorBlock(t *testing.T) {
 	t.Parallel()
 	const sync = 15 * time.Second
-	usual := autoscale.ScalingRules{Tolerance: 0.1, Select: autoscale.MostChange, Policies: []autoscale.ScalingPolicy{{Members: 4, Period: sync}, {Share: 1, Period: sync}}}
-	gentle := autoscale.ScalingRules{Window: 300 * time.Second, Tolerance: 0.1, Select: autoscale.MostChange, Policies: []autoscale.ScalingPolicy{{Share: 1, Period: sync}}}
-	slow := gentle
+	defaultUp := autoscale.ScalingRules{Tolerance: 0.1, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Members: 4, Period: sync}, {Share: 1, Period: sync}}}
+	defaultDown := autoscale.ScalingRules{Window: 300 * time.Second, Tolerance: 0.1, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Share: 1, Period: sync}}}
+	slow := defaultDown
 	slow.Policies = []autoscale.ScalingPolicy{{Members: 1, Period: 20 * time.Minute}}
-	never := gentle
-	never.Select = autoscale.NoChange
+	never := defaultDown
+	never.Select = autoscale.SelectDisabled
 	for text, want := range map[string][]autoscale.ScalingRules{
 		"":                                   nil,
-		", tolerance: 0.2, lag_threshold: 5": nil, // of the controller
-		", behavior: {}":                     {usual, gentle},
-		", scale_down_stabilization_window: 300 s":                                                            {usual, gentle},
-		", scale_down_pods: 1, scale_down_period: 20 min":                                                     {usual, slow},
-		", behavior: {scaleDown: {policies: [{type: Pods, value: 1, periodSeconds: 1200}]}}":                  {usual, slow},
-		", behavior: {scaleDown: {selectPolicy: Disabled}}":                                                   {usual, never},
-		", scale_up_percent: 25 %, scale_up_pods: 2, scale_up_period: 30 s":                                   {autoscale.ScalingRules{Tolerance: 0.1, Select: autoscale.MostChange, Policies: []autoscale.ScalingPolicy{{Members: 2, Period: 2 * sync}, {Share: 0.25, Period: 2 * sync}}}, gentle},
-		", behavior: {scaleUp: {tolerance: 50m, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}":  {autoscale.ScalingRules{Tolerance: 0.05, Select: autoscale.MostChange, Policies: []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}}}, gentle},
-		", behavior: {scaleUp: {tolerance: 0.05, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}": {autoscale.ScalingRules{Tolerance: 0.05, Select: autoscale.MostChange, Policies: []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}}}, gentle},
+		", tolerance: 0.2, lag_threshold: 5": nil, // tolerance configures the controller, not the behavior block
+		", behavior: {}":                     {defaultUp, defaultDown},
+		", scale_down_stabilization_window: 300 s":                                                            {defaultUp, defaultDown},
+		", scale_down_pods: 1, scale_down_period: 20 min":                                                     {defaultUp, slow},
+		", behavior: {scaleDown: {policies: [{type: Pods, value: 1, periodSeconds: 1200}]}}":                  {defaultUp, slow},
+		", behavior: {scaleDown: {selectPolicy: Disabled}}":                                                   {defaultUp, never},
+		", scale_up_percent: 25 %, scale_up_pods: 2, scale_up_period: 30 s":                                   {autoscale.ScalingRules{Tolerance: 0.1, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Members: 2, Period: 2 * sync}, {Share: 0.25, Period: 2 * sync}}}, defaultDown},
+		", behavior: {scaleUp: {tolerance: 50m, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}":  {autoscale.ScalingRules{Tolerance: 0.05, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}}}, defaultDown},
+		", behavior: {scaleUp: {tolerance: 0.05, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}": {autoscale.ScalingRules{Tolerance: 0.05, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}}}, defaultDown},
 	} {
 		var got []autoscale.ScalingRules
-		if b := autoscaled(t, "{kind: keda"+text+"}").Behavior; b != nil {
+		if b := mustParseAutoscaler(t, "{kind: keda"+text+"}").Behavior; b != nil {
 			got = []autoscale.ScalingRules{b.Up, b.Down}
 		}
 		if !reflect.DeepEqual(got, want) {
@@ -69,29 +69,30 @@ func TestABehaviorBlockIsThereIfSomethingOfItIs(t *testing.T) {
 	}
 }
 
-func TestAScheduleSaysHowManyThereAre(t *testing.T) {
+func TestScheduleDeterminesMemberBounds(t *testing.T) {
 	t.Parallel()
-	source := strings.Replace(small, "members: 2, ", "", 1)
+	source := strings.Replace(smallScenario, "members: 2, ", "", 1)
 	s := mustParse(t, source, "consumers.readers.autoscaler={kind: schedule, steps: [{at: 6 h, members: 4}, {at: 22 h, members: 3}]}")
 	if g := s.Groups[0]; g.Members != 3 || g.Autoscaler.Min != 3 || g.Autoscaler.Max != 4 || len(g.Autoscaler.Steps) != 2 {
 		t.Errorf("%+v %+v", g, g.Autoscaler)
 	}
 }
 
-// What the language learned later is not in a Spec that does without it.
-func TestLaterParametersAreLeftOutAtTheirDefaults(t *testing.T) {
+// Parameters that were added in later releases do not appear in the Spec at their defaults, which
+// keeps old hashes stable.
+func TestNewerParametersAreOmittedAtTheirDefaults(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{
 		{"{kind: keda}", "{kind: keda, version: 2.20, metric_type: average_value, use_cached_metrics: false}"},
 		{"{kind: target_tracking, metric: cpu, target: 60 %, max: 4}", "{kind: target_tracking, metric: cpu, target: 60 %, max: 4, point: 60 s}"},
 	} {
-		if without, with := autoscaled(t, c[0]), autoscaled(t, c[1]); !reflect.DeepEqual(without, with) {
+		if without, with := mustParseAutoscaler(t, c[0]), mustParseAutoscaler(t, c[1]); !reflect.DeepEqual(without, with) {
 			t.Errorf("%s is %+v, and %s is %+v", c[0], without, c[1], with)
 		}
 	}
 }
 
-// These are the hashes that 0a38c7f gave: a stored scenario keeps its own.
+// The expected hashes come from commit 0a38c7f. The hash of a stored scenario must never change.
 func TestAutoscaledScenariosKeepTheirHashes(t *testing.T) {
 	t.Parallel()
 	for autoscaler, want := range map[string]string{
@@ -100,7 +101,7 @@ func TestAutoscaledScenariosKeepTheirHashes(t *testing.T) {
 		"{kind: threshold, metric: cpu, scale_up_above: 70 %, scale_down_below: 40 %, max: 9, points: 3}": "de03441b6e7a2825",
 		"{kind: flink, max: 9}": "a714254da3ba0b63",
 	} {
-		if got := mustParse(t, example(t), "consumers.0.autoscaler="+autoscaler).SHA256[:16]; got != want {
+		if got := mustParse(t, exampleScenario(t), "consumers.0.autoscaler="+autoscaler).SHA256[:16]; got != want {
 			t.Errorf("%s: %s, want %s", autoscaler, got, want)
 		}
 	}

@@ -9,235 +9,237 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-func (s *resolver) producers() {
+func (s *resolver) resolveProducers() {
 	f := s.file
-	names := make([]*value[string], len(f.producers.is))
-	var own []value[fileProducer]
-	for i := range f.producers.is {
-		v := &f.producers.is[i]
-		names[i] = &v.is.name
-		if v.is.copies {
-			s.writers = append(s.writers, v)
+	names := make([]*yamlValue[string], len(f.producers.val))
+	var standalone []yamlValue[rawProducer]
+	for i := range f.producers.val {
+		v := &f.producers.val[i]
+		names[i] = &v.val.name
+		if v.val.settingsOnly {
+			s.settingsOnlyProducers = append(s.settingsOnlyProducers, v)
 			continue
 		}
-		s.spec.Producers = append(s.spec.Producers, s.producer(v))
-		own = append(own, *v)
+		s.spec.Producers = append(s.spec.Producers, s.resolveProducer(v))
+		standalone = append(standalone, *v)
 	}
-	s.uniqueNames("producer", names)
-	f.producers.is = own
-	s.producersNamed = indexByName(s.spec.Producers, producerName)
+	s.checkUniqueNames("producer", names)
+	f.producers.val = standalone
+	s.producersByName = indexByName(s.spec.Producers, producerName)
 }
 
-func (s *resolver) producer(v *value[fileProducer]) scenario.Producer {
-	f := &v.is
+func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer {
+	f := &v.val
 	p := scenario.Producer{
-		Name: f.name.is, Instances: f.instances.or(1),
-		Arrivals: f.arrivals.or(scenario.Poisson), Client: f.client.or(scenario.Java), Partitioner: f.partitioner.or(scenario.DefaultPartitioner),
+		Name: f.name.val, Instances: f.instances.orDefault(1),
+		Arrivals: f.arrivals.orDefault(scenario.Poisson), Client: f.client.orDefault(scenario.Java), Partitioner: f.partitioner.orDefault(scenario.DefaultPartitioner),
 	}
-	s.producerTopics(&p, f)
-	p.Standby = s.standby(&p, f)
-	p.Rate = s.curve(&f.fileLoad)
-	p.RecordSize = s.recordSize(&f.fileLoad)
-	if p.Arrivals == scenario.AfterAck && !f.rate.given() && !f.curve.given() {
-		p.Rate.Peak = quantity.MaxRate // it is as fast as its answers
+	s.resolveProducerTopics(&p, f)
+	p.Standby = s.resolveStandby(&p, f)
+	p.Rate = s.resolveRateCurve(&f.rawLoad)
+	p.RecordSize = s.resolveRecordSize(&f.rawLoad)
+	if p.Arrivals == scenario.AfterAck && !f.rate.isSet() && !f.curve.isSet() {
+		p.Rate.Peak = quantity.MaxRate // the rate is limited only by the acknowledgements
 	}
-	if f.keys.known {
-		p.Keys = scenario.Keys{Count: f.keys.is.count.is, Skew: f.keys.is.skew.is}
-		if f.partitioner.known && f.partitioner.is != scenario.DefaultPartitioner {
-			s.problem(f.partitioner.node.at, "partitioner: it chooses for records without a key, and all of these have one; remove it, or write keys: none")
+	if f.keys.valid {
+		p.Keys = scenario.KeyDistribution{Count: f.keys.val.count.val, Skew: f.keys.val.skew.val}
+		if f.partitioner.valid && f.partitioner.val != scenario.DefaultPartitioner {
+			s.errorf(f.partitioner.node.pos, "partitioner: it chooses for records without a key, and all of these have one; remove it, or write keys: none")
 		}
 	}
-	if s.producerConfig(&p, v) {
-		s.checkRecordFits(&f.fileLoad, &p)
+	if s.resolveProducerConfig(&p, v) {
+		s.checkRecordFits(&f.rawLoad, &p)
 		if p.Arrivals == scenario.AfterAck && p.Config.Acks == scenario.AcksNone {
-			s.problem(f.arrivals.node.at, "arrivals: with acks=0 nothing is acknowledged, so there is nothing to wait for; write acks: 1 or all, or other arrivals")
+			s.errorf(f.arrivals.node.pos, "arrivals: with acks=0 nothing is acknowledged, so there is nothing to wait for; write acks: 1 or all, or other arrivals")
 		}
 	}
 	return p
 }
 
-// producerConfig reads the settings of a producer, and reports whether they are good.
-func (s *resolver) producerConfig(p *scenario.Producer, v *value[fileProducer]) bool {
-	f := &v.is
-	if f.client.given() && !f.client.known || s.tooMany() { // without knowing the client, its settings cannot be judged
+// resolveProducerConfig decodes the settings of a producer and reports whether they are valid.
+func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawProducer]) bool {
+	f := &v.val
+	if f.client.isSet() && !f.client.valid || s.hasTooManyProblems() { // settings cannot be validated without a valid client library
 		return false
 	}
 	var problems []scenario.Problem
-	settings := s.transactional(f)
-	p.Settings, p.Options, p.Others = settings, f.options.is, f.config.node.rest()
-	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.options.is)
-	s.compression(p, f)
-	s.quota(&p.Config.Quota, "producer "+p.Name, &f.user)
+	settings := s.settingsWithTransactionalID(f)
+	p.Settings, p.Options, p.OtherSettings = settings, f.options.val, f.config.node.otherSettings()
+	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.options.val)
+	s.resolveCompression(p, f)
+	s.resolveQuota(&p.Config.Quota, "producer "+p.Name, &f.user)
 	if p.Config.Transactional {
-		p.CommitEvery = f.transactions.is.every.or(scenario.DefaultCommitInterval)
+		p.CommitEvery = f.transactions.val.commitInterval.orDefault(scenario.DefaultCommitInterval)
 	}
 	if len(problems) == 0 && p.Topic < len(s.spec.Topics) {
 		problems = kafkaconfig.CheckTransactionTimeout(&s.spec.Clusters[s.spec.Topics[p.Topic].Cluster].Config, &p.Config, settings)
 	}
-	s.adopt(settingsNode(&f.config, &f.options, v.node), problems)
+	s.addProblems(settingsNode(&f.config, &f.options, v.node), problems)
 	return len(problems) == 0
 }
 
-// checkRecordFits refuses a producer whose ordinary record its client would not
-// take: all it sends would be lost before it was sent (KafkaProducer.
-// ensureValidRecordSize; kgo's ProducerBatchMaxBytes).
-func (s *resolver) checkRecordFits(f *fileLoad, p *scenario.Producer) {
+// checkRecordFits reports a producer whose mean record exceeds its client's size limit, because the
+// client would reject such records before sending them (KafkaProducer.ensureValidRecordSize; kgo's
+// ProducerBatchMaxBytes).
+func (s *resolver) checkRecordFits(f *rawLoad, p *scenario.Producer) {
 	name, limit := p.SendLimit()
 	if size := p.RecordSize.Mean; size+scenario.BatchOverhead > limit {
-		at := f.recordSize.node
-		if at == nil {
-			at = f.recordSizes.is.mean.node
+		n := f.recordSize.node
+		if n == nil {
+			n = f.recordSizeDistribution.val.mean.node
 		}
-		if at != nil {
-			s.problem(at.at, "record_size: a record of %s does not fit into %s (%s), so the client refuses it; make it smaller, or the limit larger", quantity.FormatBytes(size), name, quantity.FormatBytes(limit))
+		if n != nil {
+			s.errorf(n.pos, "record_size: a record of %s does not fit into %s (%s), so the client refuses it; make it smaller, or the limit larger", quantity.FormatBytes(size), name, quantity.FormatBytes(limit))
 		}
 	}
 }
 
-// settingsNode is where problems of a client's settings are that have no place
-// of their own.
-func settingsNode(config, options *value[[]scenario.Setting], client *node) *node {
+// settingsNode returns the node at which to report problems with a client's settings that have no
+// position of their own.
+func settingsNode(config, options *yamlValue[[]scenario.Setting], client *node) *node {
 	switch {
-	case config.given():
+	case config.isSet():
 		return config.node
-	case options.given():
+	case options.isSet():
 		return options.node
 	}
 	return client
 }
 
-func (s *resolver) recordSize(f *fileLoad) scenario.RecordSize {
-	if f.recordSize.known {
-		return scenario.RecordSize{Mean: f.recordSize.is, P99: f.recordSize.is, Fixed: true}
+func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
+	if f.recordSize.valid {
+		return scenario.RecordSize{Mean: f.recordSize.val, P99: f.recordSize.val, Fixed: true}
 	}
-	mean, p99 := &f.recordSizes.is.mean, &f.recordSizes.is.p99
-	size := scenario.RecordSize{Mean: mean.is, P99: p99.is}
-	if mean.known && p99.known {
-		// The 99th percentile of a lognormal law is at most exp(z²/2) = 14.97 times
-		// its mean, z = 2.326 being the normal one: reached at sigma = z.
-		const most = 14.9
-		switch ratio := float64(p99.is) / float64(mean.is); {
+	mean, p99 := &f.recordSizeDistribution.val.mean, &f.recordSizeDistribution.val.p99
+	size := scenario.RecordSize{Mean: mean.val, P99: p99.val}
+	if mean.valid && p99.valid {
+		// The 99th percentile of a lognormal distribution is at most exp(z²/2) = 14.97 times its
+		// mean, where z = 2.326 is the standard normal 99th percentile. The maximum is reached at
+		// sigma = z.
+		const maxRatio = 14.9
+		switch ratio := float64(p99.val) / float64(mean.val); {
 		case ratio <= 1:
-			s.problem(p99.node.at, "p99: %s is not larger than the mean of %s; write record_size: %s for records of one size", quantity.FormatBytes(p99.is), quantity.FormatBytes(mean.is), quantity.FormatBytes(mean.is))
-		case ratio > most:
-			s.problem(p99.node.at, "p99: %s is more than %v times the mean of %s, which no lognormal distribution has; make it smaller", quantity.FormatBytes(p99.is), most, quantity.FormatBytes(mean.is))
+			s.errorf(p99.node.pos, "p99: %s is not larger than the mean of %s; write record_size: %s for records of one size", quantity.FormatBytes(p99.val), quantity.FormatBytes(mean.val), quantity.FormatBytes(mean.val))
+		case ratio > maxRatio:
+			s.errorf(p99.node.pos, "p99: %s is more than %v times the mean of %s, which no lognormal distribution has; make it smaller", quantity.FormatBytes(p99.val), maxRatio, quantity.FormatBytes(mean.val))
 		}
 	}
 	return size
 }
 
-func (s *resolver) groups() {
+func (s *resolver) resolveGroups() {
 	f := s.file
-	names := make([]*value[string], len(f.consumers.is))
-	for i := range f.consumers.is {
-		v := &f.consumers.is[i]
-		names[i] = &v.is.group
-		s.spec.Groups = append(s.spec.Groups, s.group(v))
+	names := make([]*yamlValue[string], len(f.consumers.val))
+	for i := range f.consumers.val {
+		v := &f.consumers.val[i]
+		names[i] = &v.val.group
+		s.spec.Groups = append(s.spec.Groups, s.resolveGroup(v))
 	}
-	s.uniqueNames("group", names)
-	s.idleWriters()
-	s.forwardLoops()
-	s.groupsNamed = indexByName(s.spec.Groups, groupName)
+	s.checkUniqueNames("group", names)
+	s.reportUnusedProducerSettings()
+	s.checkForwardingCycles()
+	s.groupsByName = indexByName(s.spec.Groups, groupName)
 }
 
-func (s *resolver) group(v *value[fileConsumer]) scenario.Group {
-	f := &v.is
+func (s *resolver) resolveGroup(v *yamlValue[rawConsumerGroup]) scenario.Group {
+	f := &v.val
 	g := scenario.Group{
-		Name: f.group.is, Members: f.members.is,
-		Client: f.client.or(scenario.Java), Commit: f.commit.or(scenario.CommitAfterProcessing),
+		Name: f.group.val, Members: f.members.val,
+		Client: f.client.orDefault(scenario.Java), Commit: f.commit.orDefault(scenario.CommitAfterProcessing),
 	}
-	// The Java default [range, cooperative-sticky] is in effect eager; kgo's is
-	// cooperative-sticky (kafka.md B.3).
+	// The Java client's default assignors [range, cooperative-sticky] rebalance eagerly. The
+	// default of franz-go is cooperative-sticky (kafka.md B.3).
 	g.Protocol = scenario.Eager
 	if g.Client == scenario.FranzGo {
 		g.Protocol = scenario.Cooperative
 	}
-	g.Protocol = f.protocol.or(g.Protocol)
-	s.groupTopics(&g, f)
-	s.processing(&g, f)
-	s.members(&g, v)
-	s.startup(&g, f)
-	g.Nodes = s.nodes(&g, &f.nodes)
-	g.Forward, g.State = s.forward(&g, f), s.state(f)
-	s.delivery(&g, f)
-	s.writersOf(&g, f)
-	if f.client.given() && !f.client.known || f.protocol.given() && !f.protocol.known || s.tooMany() {
+	g.Protocol = f.protocol.orDefault(g.Protocol)
+	s.resolveGroupTopics(&g, f)
+	s.resolveProcessing(&g, f)
+	s.resolveMembers(&g, v)
+	s.resolveStartupTime(&g, f)
+	g.Nodes = s.resolveNodePool(&g, &f.nodes)
+	g.Forward, g.State = s.resolveForwardTopic(&g, f), s.resolveConsumerState(f)
+	s.resolveDeliveryGuarantee(&g, f)
+	s.resolveGroupProducer(&g, f)
+	if f.client.isSet() && !f.client.valid || f.protocol.isSet() && !f.protocol.valid || s.hasTooManyProblems() {
 		return g
 	}
 	var problems []scenario.Problem
-	g.Settings, g.Options, g.Others = f.config.is, f.options.is, append(f.concurrencySetting(), f.config.node.rest()...)
-	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, f.config.is, f.options.is)
+	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.options.val, append(f.concurrencySetting(), f.config.node.otherSettings()...)
+	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, f.config.val, f.options.val)
 	if len(problems) == 0 {
-		problems = kafkaconfig.CheckSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config, f.config.is)
+		problems = kafkaconfig.CheckSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config, f.config.val)
 	}
-	s.quota(&g.Config.Quota, "group "+g.Name, &f.user)
-	shareQuota(&g)
+	s.resolveQuota(&g.Config.Quota, "group "+g.Name, &f.user)
+	applyGroupQuotaToProducer(&g)
 	g.Config.ApplyBrokerConfig(g.Protocol, &s.spec.Clusters[g.Cluster].Config)
-	s.exactlyOnce(&g)
-	s.adopt(settingsNode(&f.config, &f.options, v.node), problems)
+	s.applyExactlyOnceDefaults(&g)
+	s.addProblems(settingsNode(&f.config, &f.options, v.node), problems)
 	return g
 }
 
-func (s *resolver) processing(g *scenario.Group, f *fileConsumer) {
-	p := &f.processing.is
+func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
+	p := &f.processing.val
 	g.Processing = scenario.Processing{
-		Time: p.time.is, P99: p.p99.is,
-		Distribution: p.distribution.or(scenario.FixedTime), Threads: p.threads.or(1), Calls: s.calls(&p.calls), Failing: s.failing(p),
+		Time: p.time.val, P99: p.p99.val,
+		Distribution: p.distribution.orDefault(scenario.FixedTime), Threads: p.threads.orDefault(1), Calls: s.resolveCalls(&p.calls), Failing: s.resolveProcessingFailures(p),
 	}
-	g.Processing.Waits = meanCallTime(s.spec, g.Processing.Calls)
+	g.Processing.ServiceWait = meanCallTime(s.spec, g.Processing.Calls)
 	lognormal := g.Processing.Distribution == scenario.LognormalTime
 	switch {
-	case p.distribution.given() && !p.distribution.known:
-	case lognormal && !p.p99.given():
-		s.problem(p.distribution.node.at, "distribution: lognormal needs a p99; add one, as in p99: 5 ms")
-	case !lognormal && p.p99.given():
-		s.problem(p.p99.node.at, "p99 belongs to distribution: lognormal; remove it, or choose that")
-	case lognormal && p.p99.known && p.time.known:
-		if ratio := float64(p.p99.is) / float64(p.time.is); p.time.is == 0 || ratio <= 1 || ratio > 14.9 {
-			s.problem(p.p99.node.at, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99.is), quantity.FormatDuration(p.time.is))
+	case p.distribution.isSet() && !p.distribution.valid:
+	case lognormal && !p.p99.isSet():
+		s.errorf(p.distribution.node.pos, "distribution: lognormal needs a p99; add one, as in p99: 5 ms")
+	case !lognormal && p.p99.isSet():
+		s.errorf(p.p99.node.pos, "p99 belongs to distribution: lognormal; remove it, or choose that")
+	case lognormal && p.p99.valid && p.time.valid:
+		if ratio := float64(p.p99.val) / float64(p.time.val); p.time.val == 0 || ratio <= 1 || ratio > 14.9 {
+			s.errorf(p.p99.node.pos, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99.val), quantity.FormatDuration(p.time.val))
 		}
 	}
 }
 
-// mostWeeks is how often at most a rate changes for a weekend: 200 years of them.
-const mostWeeks = 10_000
+// maxWeekendCycles limits the number of weeks in a run whose rate has a weekend factor. It is about
+// 200 years.
+const maxWeekendCycles = 10_000
 
-// curve makes the rate of a producer, or of requests.
-func (s *resolver) curve(f *fileLoad) scenario.Curve {
-	if !f.curve.known {
-		return scenario.Curve{Shape: scenario.ConstantRate, Peak: f.rate.is, Weekend: 1}
+// resolveRateCurve returns the rate over time of a producer or a request source.
+func (s *resolver) resolveRateCurve(f *rawLoad) scenario.RateCurve {
+	if !f.curve.valid {
+		return scenario.RateCurve{Shape: scenario.ConstantRate, Peak: f.rate.val, Weekend: 1}
 	}
-	c := &f.curve.is
-	out := scenario.Curve{Shape: c.shape.is, Weekend: 1}
-	s.curveKeys(c, f.curve.node)
+	c := &f.curve.val
+	out := scenario.RateCurve{Shape: c.shape.val, Weekend: 1}
+	s.checkRateCurveKeys(c, f.curve.node)
 	switch out.Shape {
 	case scenario.ConstantRate:
-		out.Peak = c.rate.is
+		out.Peak = c.rate.val
 	case scenario.DiurnalRate:
-		out.Peak = c.peak.is
-		out.Trough = unit.Rate(float64(c.peak.is) / c.peakToTrough.or(1))
-		out.Period = c.period.or(scenario.Day)
-		out.Phase = c.phase.is
-		out.Weekend = c.weekend.or(1)
-		if out.Phase >= out.Period && c.phase.known {
-			s.problem(c.phase.node.at, "phase: %s is not less than the period of %s; write what is left after whole periods", quantity.FormatDuration(out.Phase), quantity.FormatDuration(out.Period))
+		out.Peak = c.peak.val
+		out.Trough = unit.Rate(float64(c.peak.val) / c.peakToTrough.orDefault(1))
+		out.Period = c.period.orDefault(scenario.Day)
+		out.Phase = c.phase.val
+		out.Weekend = c.weekendFactor.orDefault(1)
+		if out.Phase >= out.Period && c.phase.valid {
+			s.errorf(c.phase.node.pos, "phase: %s is not less than the period of %s; write what is left after whole periods", quantity.FormatDuration(out.Phase), quantity.FormatDuration(out.Period))
 		}
-		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > mostWeeks {
-			s.problem(c.weekend.node.at, "weekend: with a period of %s the run has %d weeks, and at most %d are simulated; choose a longer period, or leave weekend out", quantity.FormatDuration(out.Period), weeks, mostWeeks)
+		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeekendCycles {
+			s.errorf(c.weekendFactor.node.pos, "weekend: with a period of %s the run has %d weeks, and at most %d are simulated; choose a longer period, or leave weekend out", quantity.FormatDuration(out.Period), weeks, maxWeekendCycles)
 		}
 	case scenario.StepRate:
-		out.Points = s.ratePoints(&c.steps, "steps")
+		out.Points = s.resolveRatePoints(&c.steps, "steps")
 	case scenario.TraceRate:
-		out.Points, out.Begins = s.trace(c, f.curve.node)
+		out.Points, out.StartClockTime = s.resolveRateTrace(c, f.curve.node)
 	}
-	for i := range c.bursts.is {
-		b := &c.bursts.is[i].is
-		out.Bursts = append(out.Bursts, scenario.Burst{At: b.at.is, Rise: b.rise.is, Hold: b.hold.is, Decay: b.decay.is, Factor: b.factor.is})
+	for i := range c.bursts.val {
+		b := &c.bursts.val[i].val
+		out.Bursts = append(out.Bursts, scenario.Burst{At: b.at.val, Rise: b.rise.val, Hold: b.hold.val, Decay: b.decay.val, Factor: b.factor.val})
 	}
 	return out
 }
 
-func exampleOfRate(key string) string {
+func rateKeyExample(key string) string {
 	switch key {
 	case "rate":
 		return "rate: 2000/s"
@@ -250,13 +252,14 @@ func exampleOfRate(key string) string {
 	}
 }
 
-// curveKeys checks that a curve has the keys of its shape and no other's.
-func (s *resolver) curveKeys(c *fileCurve, at *node) {
-	if !c.shape.known {
+// checkRateCurveKeys checks that a rate curve has the required keys of its shape and no keys of
+// other shapes.
+func (s *resolver) checkRateCurveKeys(c *rawRateCurve, n *node) {
+	if !c.shape.valid {
 		return
 	}
 	shapes := []struct {
-		shape          scenario.Shape
+		shape          scenario.RateShape
 		name           string
 		needed, others []string
 	}{
@@ -266,35 +269,37 @@ func (s *resolver) curveKeys(c *fileCurve, at *node) {
 		{scenario.TraceRate, "trace", nil, []string{"points", "file", "column"}},
 	}
 	for _, x := range shapes {
-		own := x.shape == c.shape.is
+		selected := x.shape == c.shape.val
 		for _, key := range append(slices.Clone(x.needed), x.others...) {
-			given := at.get(key)
+			given := n.get(key)
 			switch {
-			case own && given == nil && slices.Contains(x.needed, key):
-				s.problem(at.at, "%s is missing in a rate of shape %s; add %s", key, x.name, exampleOfRate(key))
-			case !own && given != nil:
-				s.problem(given.at, "%s belongs to shape: %s; remove it, or choose that", key, x.name)
+			case selected && given == nil && slices.Contains(x.needed, key):
+				s.errorf(n.pos, "%s is missing in a rate of shape %s; add %s", key, x.name, rateKeyExample(key))
+			case !selected && given != nil:
+				s.errorf(given.pos, "%s belongs to shape: %s; remove it, or choose that", key, x.name)
 			}
 		}
 	}
 }
 
-// concurrencySetting is the row that lists a group's concurrency among its settings, if it has one.
-func (f *fileConsumer) concurrencySetting() []scenario.Setting {
-	if !f.concurrency.known {
+// concurrencySetting returns a group's concurrency as an entry for its list of settings, or nil if
+// it is not set.
+func (f *rawConsumerGroup) concurrencySetting() []scenario.Setting {
+	if !f.concurrency.valid {
 		return nil
 	}
 	n := f.concurrency.node
-	return []scenario.Setting{(&entry{concurrency, n.at, n}).setting()}
+	return []scenario.Setting{(&mapEntry{concurrencyKey, n.pos, n}).toSetting()}
 }
 
-// shareQuota gives the producer with which a group writes the group's quota, unless it has its own.
-func shareQuota(g *scenario.Group) {
-	writer := g.Writer
-	if writer == nil && g.Processing.Failing != nil {
-		writer = g.Processing.Failing.Writer
+// applyGroupQuotaToProducer applies a group's quota to its forwarding or retry producer, unless
+// that producer has its own quota.
+func applyGroupQuotaToProducer(g *scenario.Group) {
+	producer := g.Writer
+	if producer == nil && g.Processing.Failing != nil {
+		producer = g.Processing.Failing.Writer
 	}
-	if writer != nil && writer.Config.Quota.Of == "" {
-		writer.Config.Quota = g.Config.Quota
+	if producer != nil && producer.Config.Quota.Of == "" {
+		producer.Config.Quota = g.Config.Quota
 	}
 }

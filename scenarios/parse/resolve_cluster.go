@@ -9,306 +9,307 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func (s *resolver) clusters() {
+func (s *resolver) resolveClusters() {
 	f := s.file
-	if !f.kafka && !f.cluster.given() && !f.clusters.given() && !f.topics.given() { // services alone: a broker that nobody uses
-		f.cluster.node, f.cluster.known = s.root, true
-		f.cluster.is.brokers.set(s.root, 1)
+	if !f.needsTopics && !f.cluster.isSet() && !f.clusters.isSet() && !f.topics.isSet() { // a scenario with only services gets one unused broker
+		f.cluster.node, f.cluster.valid = s.root, true
+		f.cluster.val.brokers.set(s.root, 1)
 	}
 	switch {
-	case f.cluster.given() && f.clusters.given():
-		s.problem(f.clusters.node.at, "both cluster and clusters are given; keep one")
-	case !f.cluster.given() && !f.clusters.given():
+	case f.cluster.isSet() && f.clusters.isSet():
+		s.errorf(f.clusters.node.pos, "both cluster and clusters are given; keep one")
+	case !f.cluster.isSet() && !f.clusters.isSet():
 		if s.root.get("cluster") == nil && s.root.get("clusters") == nil {
-			s.problem(s.root.at, "cluster is missing in the scenario; add one, as in cluster: {brokers: 3}")
+			s.errorf(s.root.pos, "cluster is missing in the scenario; add one, as in cluster: {brokers: 3}")
 		}
-	case f.clusters.known && len(f.clusters.is) == 0:
-		s.problem(f.clusters.node.at, "clusters has no entry; add one, as in clusters: {primary: {brokers: 3}}")
+	case f.clusters.valid && len(f.clusters.val) == 0:
+		s.errorf(f.clusters.node.pos, "clusters has no entry; add one, as in clusters: {primary: {brokers: 3}}")
 	}
-	if f.cluster.given() {
-		s.spec.Clusters = append(s.spec.Clusters, s.cluster("", &f.cluster))
+	if f.cluster.isSet() {
+		s.spec.Clusters = append(s.spec.Clusters, s.resolveCluster("", &f.cluster))
 	}
-	for i := range f.clusters.is {
-		c := &f.clusters.is[i]
-		s.spec.Clusters = append(s.spec.Clusters, s.cluster(c.name, &c.of))
+	for i := range f.clusters.val {
+		c := &f.clusters.val[i]
+		s.spec.Clusters = append(s.spec.Clusters, s.resolveCluster(c.name, &c.value))
 	}
 	brokers := 0
 	for i := range s.spec.Clusters {
 		brokers += len(s.spec.Clusters[i].Brokers)
 	}
 	if brokers > maxBrokers {
-		s.problem(s.root.at, "the clusters have %s brokers together; at most %s are possible", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
+		s.errorf(s.root.pos, "the clusters have %s brokers together; at most %s are possible", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
 	}
-	if len(s.spec.Clusters) == 0 { // a problem is reported: an empty one, so that the rest can be checked
+	if len(s.spec.Clusters) == 0 { // already reported; a placeholder lets validation continue
 		s.spec.Clusters = []scenario.Cluster{{}}
 	}
 }
 
-func (s *resolver) cluster(name string, v *value[fileCluster]) scenario.Cluster {
-	f := &v.is
-	c := scenario.Cluster{Name: name, Version: f.kafka.or(scenario.V43), Strimzi: s.strimziNames[name]}
-	s.warnOfVersion(&f.kafka)
-	c.ELR = f.features.is.eligible(c.Version)
-	if !s.tooMany() {
+func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenario.Cluster {
+	f := &v.val
+	c := scenario.Cluster{Name: name, Version: f.kafkaVersion.orDefault(scenario.V43), Strimzi: s.strimziNames[name]}
+	s.warnAboutOldVersion(&f.kafkaVersion)
+	c.ELR = f.features.val.isELREnabled(c.Version)
+	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		c.Settings, c.Others = f.config.is, f.config.node.rest()
-		c.Config, problems = kafkaconfig.DecodeBrokerConfig(f.config.is)
-		s.adopt(f.config.node, problems)
+		c.Settings, c.OtherSettings = f.config.val, f.config.node.otherSettings()
+		c.Config, problems = kafkaconfig.DecodeBrokerConfig(f.config.val)
+		s.addProblems(f.config.node, problems)
 	}
-	machine := s.hardware(&f.hardware, nil)
-	c.Brokers = make([]scenario.Broker, max(f.brokers.is, len(f.brokerList.is)))
-	if f.brokerList.known && len(f.brokerList.is) == 0 {
-		s.problem(f.brokerList.node.at, "brokers has no entry; a cluster has at least one broker")
+	hw := s.resolveHardware(&f.hardware, nil)
+	c.Brokers = make([]scenario.Broker, max(f.brokers.val, len(f.brokerList.val)))
+	if f.brokerList.valid && len(f.brokerList.val) == 0 {
+		s.errorf(f.brokerList.node.pos, "brokers has no entry; a cluster has at least one broker")
 	}
-	racks := s.racks(f, len(c.Brokers))
+	racks := s.resolveRacks(f, len(c.Brokers))
 	for i := range c.Brokers {
-		b := scenario.Broker{ID: i + 1, Hardware: machine}
+		b := scenario.Broker{ID: i + 1, Hardware: hw}
 		if len(racks) > 0 {
 			b.Rack = racks[i%len(racks)]
 		}
-		if i < len(f.brokerList.is) {
-			own := &f.brokerList.is[i].is
-			b.Rack = own.rack.or(b.Rack)
-			b.Hardware = s.hardware(&own.hardware, machine)
+		if i < len(f.brokerList.val) {
+			broker := &f.brokerList.val[i].val
+			b.Rack = broker.rack.orDefault(b.Rack)
+			b.Hardware = s.resolveHardware(&broker.hardware, hw)
 		}
 		c.Brokers[i] = b
 	}
-	s.controllers(&c, f, racks)
+	s.resolveControllers(&c, f, racks)
 	return c
 }
 
-// racks are the names of a cluster's racks: 1, 2, 3 where only their number is
-// given.
-func (s *resolver) racks(f *fileCluster, brokers int) []string {
+// resolveRacks returns the names of a cluster's racks. If only a count is given, the names are 1,
+// 2, 3 and so on.
+func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 	var names []string
-	for i := range f.racks.is {
+	for i := range f.racks.val {
 		names = append(names, strconv.Itoa(i+1))
 	}
-	var given []*value[string]
-	for i := range f.rackNames.is {
-		given = append(given, &f.rackNames.is[i])
-		names = append(names, f.rackNames.is[i].is)
+	var given []*yamlValue[string]
+	for i := range f.rackNames.val {
+		given = append(given, &f.rackNames.val[i])
+		names = append(names, f.rackNames.val[i].val)
 	}
-	s.uniqueNames("rack", given)
-	at := f.racks.node
-	if f.rackNames.given() {
-		at = f.rackNames.node
+	s.checkUniqueNames("rack", given)
+	n := f.racks.node
+	if f.rackNames.isSet() {
+		n = f.rackNames.node
 	}
-	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.is), f.controllers.is) {
-		s.problem(at.at, "racks: %d racks for %s; each rack needs at least one", len(names), quantity.FormatCount(brokers, "broker"))
+	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllers.val) {
+		s.errorf(n.pos, "racks: %d racks for %s; each rack needs at least one", len(names), quantity.FormatCount(brokers, "broker"))
 	}
 	return names
 }
 
-// hardware finds a machine: otherwise, or the default profile if that is nil,
-// where the file names none.
-func (s *resolver) hardware(f *fileHardware, otherwise *scenario.Hardware) *scenario.Hardware {
-	const standard = "container"
+// resolveHardware returns the hardware that f specifies. If f is empty, it returns fallback, or the
+// default profile if fallback is nil.
+func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) *scenario.Hardware {
+	const defaultProfile = "container"
 	switch {
-	case f.name.known:
-		return s.profile(f.name.is, f.name.node.at)
-	case f.inline.known:
-		base := otherwise
+	case f.name.valid:
+		return s.lookupProfile(f.name.val, f.name.node.pos)
+	case f.inline.valid:
+		base := fallback
 		if base == nil {
-			base = s.profile(standard, place{})
+			base = s.lookupProfile(defaultProfile, position{})
 		}
-		for _, setting := range f.inline.is {
+		for _, setting := range f.inline.val {
 			if setting.Name == "profile" {
-				base = s.profile(setting.Value, s.valuePlace(setting))
+				base = s.lookupProfile(setting.Value, s.valuePosition(setting))
 			}
 		}
-		machine, problems := scenario.DecodeHardware(base, f.inline.is)
-		s.adopt(f.inline.node, problems)
-		return machine
-	case otherwise != nil:
-		return otherwise
+		hw, problems := scenario.DecodeHardware(base, f.inline.val)
+		s.addProblems(f.inline.node, problems)
+		return hw
+	case fallback != nil:
+		return fallback
 	}
-	return s.profile(standard, place{})
+	return s.lookupProfile(defaultProfile, position{})
 }
 
-// profile finds a machine by its profile's name: a shipped one, or a file such as a
+// lookupProfile returns a shipped hardware profile, or loads one from a YAML file such as a
 // calibration writes.
-func (s *resolver) profile(name string, at place) *scenario.Hardware {
-	if machine, ok := s.profiles[name]; ok {
-		return machine
+func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
+	if hw, ok := s.profiles[name]; ok {
+		return hw
 	}
-	machine, ok := scenario.HardwareByName(name)
+	hw, ok := scenario.HardwareByName(name)
 	switch {
 	case strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml"):
-		if machine = s.profileFile(name, at); machine == nil {
+		if hw = s.loadProfileFile(name, pos); hw == nil {
 			return nil
 		}
 	case !ok:
-		s.problem(at, "hardware: there is no profile %s; %s", quantity.Quote(name), s.near(name, scenario.HardwareNames(), "profiles"))
+		s.errorf(pos, "hardware: there is no profile %s; %s", quantity.Quote(name), s.suggestName(name, scenario.HardwareNames(), "profiles"))
 		return nil
 	}
-	s.profiles[name] = machine
-	return machine
+	s.profiles[name] = hw
+	return hw
 }
 
-// profileFile reads a machine from a file, or reports why it cannot and returns nil.
-func (s *resolver) profileFile(name string, at place) *scenario.Hardware {
-	if s.read == nil {
-		s.problem(at, "hardware: the file %s cannot be read where the scenario has no place of its own; write its figures as a map", quantity.Quote(name))
+// loadProfileFile reads a hardware profile from a file. On failure it reports a problem and returns
+// nil.
+func (s *resolver) loadProfileFile(name string, pos position) *scenario.Hardware {
+	if s.readFile == nil {
+		s.errorf(pos, "hardware: the file %s cannot be read where the scenario has no place of its own; write its figures as a map", quantity.Quote(name))
 		return nil
 	}
-	source, err := s.read(name)
+	source, err := s.readFile(name)
 	if err != nil {
-		s.problem(at, "hardware: %v", err)
+		s.errorf(pos, "hardware: %v", err)
 		return nil
 	}
-	machine, _, problems := ParseHardware(name, source)
+	hw, _, problems := ParseHardware(name, source)
 	if len(problems) > 0 {
-		s.problem(at, "hardware: %v", problems[0])
+		s.errorf(pos, "hardware: %v", problems[0])
 		return nil
 	}
-	return machine
+	return hw
 }
 
-// valuePlace is where a setting's value was written.
-func (s *resolver) valuePlace(setting scenario.Setting) place {
-	at := place{line: setting.ValueLine, column: setting.ValueColumn}
-	if at.line < 0 {
-		at.override = s.overrides[-at.line-1].Path
+// valuePosition returns the position of a setting's value.
+func (s *resolver) valuePosition(setting scenario.Setting) position {
+	pos := position{line: setting.ValueLine, column: setting.ValueColumn}
+	if pos.line < 0 {
+		pos.override = s.overrides[-pos.line-1].Path
 	}
-	return at
+	return pos
 }
 
-func (s *resolver) topics() {
+func (s *resolver) resolveTopics() {
 	f := s.file
-	if f.topics.known && len(f.topics.is) == 0 {
-		s.problem(f.topics.node.at, "topics has no entry; add one, as in topics: [{name: events, partitions: 12, replication_factor: 3}]")
+	if f.topics.valid && len(f.topics.val) == 0 {
+		s.errorf(f.topics.node.pos, "topics has no entry; add one, as in topics: [{name: events, partitions: 12, replication_factor: 3}]")
 	}
-	first := make(map[string]place)
+	first := make(map[string]position)
 	total := 0
-	for i := range f.topics.is {
-		v := &f.topics.is[i]
-		t := s.topicOf(v)
-		if v.is.name.known {
+	for i := range f.topics.val {
+		v := &f.topics.val[i]
+		t := s.resolveTopic(v)
+		if v.val.name.valid {
 			key := strconv.Itoa(t.Cluster) + " " + t.Name
-			if before, again := first[key]; again {
-				s.problem(v.is.name.node.at, "the topic %s is defined twice, first %s; names must be unique", t.Name, before.where())
+			if before, duplicate := first[key]; duplicate {
+				s.errorf(v.val.name.node.pos, "the topic %s is defined twice, first %s; names must be unique", t.Name, before.describe())
 			} else {
-				first[key] = v.is.name.node.at
+				first[key] = v.val.name.node.pos
 			}
 		} else {
-			s.noteNoName(&v.is.name)
+			s.recordInvalidName(&v.val.name)
 		}
 		before := total
 		total += t.Partitions
 		if total > maxPartitions && before <= maxPartitions {
-			s.problem(v.node.at, "the topics up to this one have %s partitions; at most %s are possible", quantity.FormatInt(int64(total)), quantity.FormatInt(maxPartitions))
+			s.errorf(v.node.pos, "the topics up to this one have %s partitions; at most %s are possible", quantity.FormatInt(int64(total)), quantity.FormatInt(maxPartitions))
 		}
-		s.noteAlike(&v.is.alike, len(s.spec.Topics), t.Cluster)
+		s.recordRepeatedTopics(&v.val.repeatInfo, len(s.spec.Topics), t.Cluster)
 		s.spec.Topics = append(s.spec.Topics, t)
 	}
-	s.topicsNamed = make(map[string][]int, len(s.spec.Topics))
+	s.topicsByName = make(map[string][]int, len(s.spec.Topics))
 	for i, t := range s.spec.Topics {
-		s.topicsNamed[t.Name] = append(s.topicsNamed[t.Name], i)
+		s.topicsByName[t.Name] = append(s.topicsByName[t.Name], i)
 	}
 }
 
-func (s *resolver) topicOf(v *value[fileTopic]) scenario.Topic {
-	f := &v.is
-	cluster, good := s.clusterOf(&f.cluster)
-	if good && cluster < 0 && len(s.spec.Clusters) > 1 {
-		s.problem(v.node.at, "cluster is missing in %s; with several clusters each topic names its own, as in cluster: %s", topicName(f), s.clusterNames()[0])
+func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
+	f := &v.val
+	cluster, ok := s.lookupCluster(&f.cluster)
+	if ok && cluster < 0 && len(s.spec.Clusters) > 1 {
+		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters each topic names its own, as in cluster: %s", describeTopic(f), s.clusterNames()[0])
 	}
 	t := scenario.Topic{
-		Name: f.name.is, Cluster: max(0, cluster),
-		Partitions: f.partitions.is, ReplicationFactor: f.replicationFactor.is,
+		Name: f.name.val, Cluster: max(0, cluster),
+		Partitions: f.partitions.val, ReplicationFactor: f.replicationFactor.val,
 	}
-	s.assignment(&t, v)
-	if v.known && !f.assignment.given() {
-		if !f.partitions.given() {
-			s.problem(v.node.at, "partitions is missing in %s; add partitions: 12, say, or an assignment", topicName(f))
+	s.resolveAssignment(&t, v)
+	if v.valid && !f.assignment.isSet() {
+		if !f.partitions.isSet() {
+			s.errorf(v.node.pos, "partitions is missing in %s; add partitions: 12, say, or an assignment", describeTopic(f))
 		}
-		if !f.replicationFactor.given() {
-			s.problem(v.node.at, "replication_factor is missing in %s; add replication_factor: 3, say, or an assignment", topicName(f))
+		if !f.replicationFactor.isSet() {
+			s.errorf(v.node.pos, "replication_factor is missing in %s; add replication_factor: 3, say, or an assignment", describeTopic(f))
 		}
 	}
 	c := &s.spec.Clusters[t.Cluster]
-	if f.replicationFactor.known && len(c.Brokers) > 0 && t.ReplicationFactor > len(c.Brokers) {
-		s.problem(f.replicationFactor.node.at, "replication_factor: %d is more than the %s of the cluster", t.ReplicationFactor, quantity.FormatCount(len(c.Brokers), "broker"))
+	if f.replicationFactor.valid && len(c.Brokers) > 0 && t.ReplicationFactor > len(c.Brokers) {
+		s.errorf(f.replicationFactor.node.pos, "replication_factor: %d is more than the %s of the cluster", t.ReplicationFactor, quantity.FormatCount(len(c.Brokers), "broker"))
 	}
-	if !s.tooMany() {
+	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		t.Settings, t.Others = f.config.is, f.config.node.rest()
-		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.TopicDefaults(s.clusterConfig(t.Cluster)), f.config.is)
-		s.adopt(f.config.node, problems)
+		t.Settings, t.OtherSettings = f.config.val, f.config.node.otherSettings()
+		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.TopicDefaults(s.clusterConfig(t.Cluster)), f.config.val)
+		s.addProblems(f.config.node, problems)
 	}
 	return t
 }
 
-func topicName(f *fileTopic) string {
-	if f.name.known {
-		return "the topic " + f.name.is
+func describeTopic(f *rawTopic) string {
+	if f.name.valid {
+		return "the topic " + f.name.val
 	}
 	return "a topic"
 }
 
-// clusterConfig is the config: map of a cluster as written.
+// clusterConfig returns the settings in a cluster's config: map, as written.
 func (s *resolver) clusterConfig(cluster int) []scenario.Setting {
-	if f := s.fileOfCluster(cluster); f != nil {
-		return f.is.config.is
+	if f := s.rawClusterAt(cluster); f != nil {
+		return f.val.config.val
 	}
 	return nil
 }
 
-// assignment checks an explicit placement and takes the number of partitions
-// and replicas from it where they are not given.
-func (s *resolver) assignment(t *scenario.Topic, v *value[fileTopic]) {
-	f := &v.is
-	if !f.assignment.known {
+// resolveAssignment validates an explicit replica assignment, and derives the partition count and
+// replication factor from it if they are not set.
+func (s *resolver) resolveAssignment(t *scenario.Topic, v *yamlValue[rawTopic]) {
+	f := &v.val
+	if !f.assignment.valid {
 		return
 	}
-	at := f.assignment.node.at
-	lists := f.assignment.is
+	pos := f.assignment.node.pos
+	lists := f.assignment.val
 	if len(lists) == 0 {
-		s.problem(at, "assignment has no entry; write a list of brokers for each partition, as in [[1, 2, 3], [2, 3, 1]]")
+		s.errorf(pos, "assignment has no entry; write a list of brokers for each partition, as in [[1, 2, 3], [2, 3, 1]]")
 		return
 	}
-	if f.partitions.known && f.partitions.is != len(lists) {
-		s.problem(at, "assignment has %s for %s; write one list of brokers for each", quantity.FormatCount(len(lists), "list"), quantity.FormatCount(f.partitions.is, "partition"))
+	if f.partitions.valid && f.partitions.val != len(lists) {
+		s.errorf(pos, "assignment has %s for %s; write one list of brokers for each", quantity.FormatCount(len(lists), "list"), quantity.FormatCount(f.partitions.val, "partition"))
 	}
 	t.Partitions = len(lists)
-	if !f.replicationFactor.given() {
-		t.ReplicationFactor = len(lists[0].is)
+	if !f.replicationFactor.isSet() {
+		t.ReplicationFactor = len(lists[0].val)
 	}
 	brokers := len(s.spec.Clusters[t.Cluster].Brokers)
 	for p := range lists {
-		if lists[p].known {
-			t.Assignment = append(t.Assignment, s.replicas(t, &lists[p], brokers))
+		if lists[p].valid {
+			t.Assignment = append(t.Assignment, s.resolveReplicas(t, &lists[p], brokers))
 		}
 	}
 }
 
-// replicas checks the brokers of one partition.
-func (s *resolver) replicas(t *scenario.Topic, v *value[[]value[int]], brokers int) []int {
+// resolveReplicas validates and returns the broker IDs of one partition.
+func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[int]], brokers int) []int {
 	var ids []int
-	seen := make(map[int]bool, len(v.is))
-	for i := range v.is {
-		id := &v.is[i]
+	seen := make(map[int]bool, len(v.val))
+	for i := range v.val {
+		id := &v.val[i]
 		switch {
-		case !id.known:
-		case brokers > 0 && id.is > brokers:
-			s.problem(id.node.at, "assignment: there is no broker %d; %s", id.is, brokerRange(brokers))
-		case seen[id.is]:
-			s.problem(id.node.at, "assignment: broker %d is given twice; a broker holds one replica of a partition", id.is)
+		case !id.valid:
+		case brokers > 0 && id.val > brokers:
+			s.errorf(id.node.pos, "assignment: there is no broker %d; %s", id.val, describeBrokerRange(brokers))
+		case seen[id.val]:
+			s.errorf(id.node.pos, "assignment: broker %d is given twice; a broker holds one replica of a partition", id.val)
 		}
-		seen[id.is] = true
-		ids = append(ids, id.is)
+		seen[id.val] = true
+		ids = append(ids, id.val)
 	}
 	if len(ids) != t.ReplicationFactor && t.ReplicationFactor > 0 || len(ids) == 0 {
-		s.problem(v.node.at, "assignment: %s where every partition has %s; list as many brokers", quantity.FormatCount(len(ids), "replica"), quantity.FormatCount(max(1, t.ReplicationFactor), "replica"))
+		s.errorf(v.node.pos, "assignment: %s where every partition has %s; list as many brokers", quantity.FormatCount(len(ids), "replica"), quantity.FormatCount(max(1, t.ReplicationFactor), "replica"))
 	}
 	return ids
 }
 
-// eligible reports whether a cluster has eligible leader replicas.
-func (f *fileFeatures) eligible(v scenario.Version) bool {
-	if f.level.known {
-		return f.elr.or(f.level.is == 1)
+// isELREnabled reports whether a cluster has eligible leader replicas (KIP-966).
+func (f *rawFeatureFlags) isELREnabled(v scenario.Version) bool {
+	if f.elrLevel.valid {
+		return f.elr.orDefault(f.elrLevel.val == 1)
 	}
-	return f.elr.or(f.metadata.or(true) && v >= scenario.V41)
+	return f.elr.orDefault(f.metadataHasELR.orDefault(true) && v >= scenario.V41)
 }

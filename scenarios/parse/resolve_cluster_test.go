@@ -9,8 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// twoClusters is a scenario with a standby, a router and an evacuation.
-func twoClusters(t *testing.T) string {
+// twoClustersScenario returns a scenario with a standby cluster, a forwarding group and an
+// evacuation.
+func twoClustersScenario(t *testing.T) string {
 	t.Helper()
 	source, err := os.ReadFile("testdata/two-clusters.yaml")
 	if err != nil {
@@ -19,17 +20,17 @@ func twoClusters(t *testing.T) string {
 	return string(source)
 }
 
-// Names are looked up where they can only be meant: a standby's in another cluster, each
-// producer's own by its number.
-func TestSeveralClusters(t *testing.T) {
+// A standby topic is looked up in another cluster, and each repeated producer gets the topic with
+// its own number.
+func TestResolvesTopicsAcrossClusters(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, twoClusters(t))
+	s := mustParse(t, twoClustersScenario(t))
 	for i := range 4 {
 		p := &s.Producers[i]
 		if p.Topic != i || p.Standby == nil || *p.Standby != (scenario.Standby{Topic: 4 + i, After: 30 * time.Second, Back: 10 * time.Minute}) {
 			t.Errorf("producer %+v with the standby %+v", p, p.Standby)
 		}
-		if to, back := s.Refuge(p, p.Topic, 1), s.Refuge(p, p.Topic, 2); to != 4+i || back != -1 {
+		if to, back := s.EvacuationTopic(p, p.Topic, 1), s.EvacuationTopic(p, p.Topic, 2); to != 4+i || back != -1 {
 			t.Errorf("producer %s goes to topics %d and %d, want %d and none", p.Name, to, back, 4+i)
 		}
 	}
@@ -37,7 +38,7 @@ func TestSeveralClusters(t *testing.T) {
 	if router.Forward == nil || *router.Forward != 8 || router.Startup != 20*time.Second || indexer.Forward != nil {
 		t.Errorf("router %+v, indexer %+v", router, indexer)
 	}
-	if indexer.State == nil || *indexer.State != (scenario.State{Size: 20e9, Checkpoint: time.Minute, Restore: 200e6}) {
+	if indexer.State == nil || *indexer.State != (scenario.GroupState{Size: 20e9, Checkpoint: time.Minute, Restore: 200e6}) {
 		t.Errorf("state %+v", indexer.State)
 	}
 	if f := &s.Faults[2]; f.Target.Cluster != 0 || f.To != 1 || f.Duration != 2*time.Hour {
@@ -46,26 +47,25 @@ func TestSeveralClusters(t *testing.T) {
 	if len(s.Warnings) > 0 {
 		t.Errorf("warnings %v", s.Warnings)
 	}
-	var words []string
+	var descriptions []string
 	for i := range s.Faults {
-		words = append(words, s.FaultWords(&s.Faults[i]))
+		descriptions = append(descriptions, s.DescribeFault(&s.Faults[i]))
 	}
-	if got, want := strings.Join(words, "; "), "rolling restart: members of indexer; consumer crash: members of router; evacuation: cluster primary to cluster standby"; got != want {
+	if got, want := strings.Join(descriptions, "; "), "rolling restart: members of indexer; consumer crash: members of router; evacuation: cluster primary to cluster standby"; got != want {
 		t.Errorf("faults are told as %q, want %q", got, want)
 	}
 }
 
-// TestADayTakesAll: nothing in it keeps a day from running it, and much the batch plane.
-func TestADayTakesAll(t *testing.T) {
+func TestOnlyFlowModelSupportsSeveralClusters(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, twoClusters(t))
-	if lacking := s.UnsupportedBy(scenario.FlowPlane); len(lacking) > 0 {
-		t.Errorf("a day lacks %+v", lacking)
+	s := mustParse(t, twoClustersScenario(t))
+	if unsupported := s.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
+		t.Errorf("a day lacks %+v", unsupported)
 	}
 	var got []string
-	for _, p := range s.UnsupportedBy(scenario.BatchPlane) {
-		what, _, _ := strings.Cut(strings.TrimPrefix(p.Message, "not yet supported by the batch plane: "), ";")
-		got = append(got, what)
+	for _, p := range s.UnsupportedBy(scenario.BatchModel) {
+		feature, _, _ := strings.Cut(strings.TrimPrefix(p.Message, "not yet supported by the batch plane: "), ";")
+		got = append(got, feature)
 	}
 	want := `more than one cluster in a run
 a standby
@@ -76,52 +76,51 @@ an evacuation`
 	}
 }
 
-// Each of these is valid, and hardly what its author wants.
-func TestWarningsOfSeveralClusters(t *testing.T) {
+// Each override is valid but probably unintended.
+func TestWarnsAboutMultiClusterMistakes(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[string]string{
 		"producers.app-*.standby.after=3 min":        "gives records up after 2 min and turns to its standby after 3 min",
 		"consumers.router-standby.topics=[events-1]": "no group reads events-2 in cluster standby",
 		"faults.0.pause=15 min":                      "100 members restart for 16 min each, one after the other, and the scenario ends after 23 h",
 	} {
-		warnings := mustParse(t, twoClusters(t), set).Warnings
+		warnings := mustParse(t, twoClustersScenario(t), set).Warnings
 		if len(warnings) != 1 || !strings.Contains(warnings[0].Message, want) {
 			t.Errorf("--set %s is warned of with %v, want one with %q", set, warnings, want)
 		}
 	}
-	// One of the topics has a place to go to, the others stay.
-	partly := mustParse(t, twoClusters(t), "producers.app-2.standby={topic: queries, cluster: search}", "faults.2.to=search").Warnings
+	// Only one topic has a destination; the others stay in the evacuated cluster.
+	partly := mustParse(t, twoClustersScenario(t), "producers.app-2.standby={topic: queries, cluster: search}", "faults.2.to=search").Warnings
 	if len(partly) != 1 || !strings.Contains(partly[0].Message, "what goes to events-1, events-3, events-4 stays in cluster primary") {
 		t.Errorf("an evacuation that some cannot follow is warned of with %v", partly)
 	}
 }
 
-// TestStartupIsOne: a group and its autoscaler have one time to start, wherever it is said;
-// scenarios that said it there keep their hash.
-func TestStartupIsOne(t *testing.T) {
+// The startup time can be set on the group or on its autoscaler, and both give the same hash.
+func TestStartupOnGroupEqualsStartupOnAutoscaler(t *testing.T) {
 	t.Parallel()
-	inside := mustParse(t, small, "consumers.readers.autoscaler={kind: fixed, min: 2, startup: 5 s}")
-	beside := mustParse(t, small, "consumers.readers.autoscaler={kind: fixed, min: 2}", "consumers.readers.startup=5 s")
-	if inside.SHA256 != beside.SHA256 || inside.Groups[0].Startup != 5*time.Second || beside.Groups[0].Autoscaler.Startup != 5*time.Second {
-		t.Errorf("%+v, %+v", inside.Groups[0], beside.Groups[0])
+	onAutoscaler := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: fixed, min: 2, startup: 5 s}")
+	onGroup := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: fixed, min: 2}", "consumers.readers.startup=5 s")
+	if onAutoscaler.SHA256 != onGroup.SHA256 || onAutoscaler.Groups[0].Startup != 5*time.Second || onGroup.Groups[0].Autoscaler.Startup != 5*time.Second {
+		t.Errorf("%+v, %+v", onAutoscaler.Groups[0], onGroup.Groups[0])
 	}
 }
 
-// TestTheProducerOfAMirror: a group that forwards has a producer of its own, for which an entry without a topic and a
-// rate gives settings; one that changes nothing leaves the scenario what it was.
-func TestTheProducerOfAMirror(t *testing.T) {
+// A forwarding group has its own producer, which a producer entry without a topic and a rate
+// configures. An entry without settings does not change the hash.
+func TestForwardingGroupUsesProducerEntrySettings(t *testing.T) {
 	t.Parallel()
 	with := func(producer string) string {
-		return inCluster("{brokers: 3}") + "  - {name: copy, partitions: 3, replication_factor: 3}\n" +
+		return scenarioWithCluster("{brokers: 3}") + "  - {name: copy, partitions: 3, replication_factor: 3}\n" +
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}" + producer + "]\n" +
 			"consumers: [{group: g, topics: [t], members: 2, processing: {time: 1 ms}, forward: copy}, {group: h, topics: [t, copy], members: 1, processing: {time: 1 ms}}]\n"
 	}
-	plain, named, patient := mustParse(t, with("")), mustParse(t, with(", {name: g}")), mustParse(t, with(", {name: g, config: {max.block.ms: 1000}}"))
-	if plain.SHA256 != named.SHA256 || plain.SHA256 == patient.SHA256 || len(patient.Producers) != 1 {
-		t.Errorf("hashes %s, %s and %s, producers %+v", plain.SHA256, named.SHA256, patient.SHA256, patient.Producers)
+	plain, named, configured := mustParse(t, with("")), mustParse(t, with(", {name: g}")), mustParse(t, with(", {name: g, config: {max.block.ms: 1000}}"))
+	if plain.SHA256 != named.SHA256 || plain.SHA256 == configured.SHA256 || len(configured.Producers) != 1 {
+		t.Errorf("hashes %s, %s and %s, producers %+v", plain.SHA256, named.SHA256, configured.SHA256, configured.Producers)
 	}
-	if w := patient.Groups[0].Writer; w.Topic != 1 || w.Instances != 2 || w.Config.MaxBlock != time.Second || patient.Groups[1].Writer != nil {
-		t.Errorf("%+v, %+v", w, patient.Groups[1].Writer)
+	if w := configured.Groups[0].Writer; w.Topic != 1 || w.Instances != 2 || w.Config.MaxBlock != time.Second || configured.Groups[1].Writer != nil {
+		t.Errorf("%+v, %+v", w, configured.Groups[1].Writer)
 	}
 	connect := mustParse(t, with(", {name: g, config: {acks: 1}}"), "consumers.g.framework=connect").Groups[0].Writer.Config
 	if connect.MaxBlock != scenario.Forever || connect.MaxInFlight != 1 || connect.Acks != scenario.AcksLeader {

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const compressing = `
+const compressionScenario = `
 scenario: t
 duration: 1 min
 cluster: {brokers: 3}
@@ -20,11 +20,11 @@ producers:
 consumers: [{group: copier, topics: [a], members: 1, processing: {time: 1 us}, forward: b}]
 `
 
-func TestCompressionRatio(t *testing.T) {
+func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		set                []string
-		sizeA, sizeB       float64 // of a record in each topic
+		sizeA, sizeB       float64 // stored bytes per record in topics a and b
 		note, row, warning string
 	}{
 		{nil, 320, 800, "2.5 assumed for gzip (producer p). Set compression_ratio", "2.5 assumed for gzip", ""},
@@ -39,7 +39,7 @@ func TestCompressionRatio(t *testing.T) {
 			320, 100, "(producer p), 8 for zstd (producer copier).", "2.5 assumed for gzip", "",
 		},
 	} {
-		spec := mustParseFiles(t, compressing, nil, c.set...)
+		spec := mustParseFiles(t, compressionScenario, nil, c.set...)
 		if a, b := spec.Inflows(0)[0].RecordSize, spec.Inflows(1)[0].RecordSize; a != c.sizeA || b != c.sizeB {
 			t.Errorf("%v: records have %g and %g bytes, want %g and %g", c.set, a, b, c.sizeA, c.sizeB)
 		}
@@ -47,10 +47,10 @@ func TestCompressionRatio(t *testing.T) {
 			t.Errorf("%v: the note is %q, want %q", c.set, note, c.note)
 		}
 		row := ""
-		for _, of := range spec.InEffect() {
-			for _, e := range of.Settings {
-				if e.Name == "compression_ratio" && of.Paths[0] == "producers.p" {
-					row = e.Value + " " + e.From + strings.TrimPrefix(e.Default, "kafkasim, ")
+		for _, owner := range spec.EffectiveSettings() {
+			for _, e := range owner.Settings {
+				if e.Name == "compression_ratio" && owner.Paths[0] == "producers.p" {
+					row = e.Value + " " + e.Source + strings.TrimPrefix(e.DefaultOf, "kafkasim, ")
 				}
 			}
 		}
@@ -66,11 +66,11 @@ func TestCompressionRatio(t *testing.T) {
 
 func TestCompressionRatioInHash(t *testing.T) {
 	t.Parallel()
-	assumed := mustParseFiles(t, compressing, nil).SHA256
-	if mustParseFiles(t, compressing, nil, "producers.p.compression_ratio=2.5").SHA256 != assumed {
+	assumed := mustParseFiles(t, compressionScenario, nil).SHA256
+	if mustParseFiles(t, compressionScenario, nil, "producers.p.compression_ratio=2.5").SHA256 != assumed {
 		t.Error("stating the assumed ratio changes the hash")
 	}
-	if mustParseFiles(t, compressing, nil, "producers.p.compression_ratio=3").SHA256 == assumed {
+	if mustParseFiles(t, compressionScenario, nil, "producers.p.compression_ratio=3").SHA256 == assumed {
 		t.Error("another ratio has the same hash")
 	}
 }
@@ -79,9 +79,9 @@ func TestTraceInBytesIsNotCompressedAgain(t *testing.T) {
 	t.Parallel()
 	for heading, want := range map[string]float64{"BytesInPerSec": 32_000, "MessagesInPerSec": 32_000 * 320} {
 		read := func(string) ([]byte, error) { return []byte("time," + heading + "\n0,32000\n60,32000\n"), nil }
-		spec := mustParseFiles(t, compressing, read, "producers.p.rate={shape: trace, file: day.csv}")
+		spec := mustParseFiles(t, compressionScenario, read, "producers.p.rate={shape: trace, file: day.csv}")
 		got := float64(spec.Producers[0].Rate.Points[0].Rate) * spec.Inflows(0)[0].RecordSize
-		if math.Abs(got-want) > 1e-9*want { // rounding only
+		if math.Abs(got-want) > 1e-9*want { // allow for floating-point rounding
 			t.Errorf("%s: brokers receive %g B/s, want %g", heading, got, want)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestConcurrency(t *testing.T) {
+func TestConcurrencySetsConsumersPerPod(t *testing.T) {
 	t.Parallel()
 	const keda = "autoscaler: {kind: keda, min: 1, max: 2, lag_threshold: 1000}, "
 	files := map[string]string{
@@ -22,9 +22,9 @@ func TestConcurrency(t *testing.T) {
 			"        - env: [{name: SPRING_KAFKA_LISTENER_CONCURRENCY, value: \"3\"}]\n",
 	}
 	for _, c := range []struct {
-		keys                  string
-		members, most, perPod int
-		warning               string
+		keys                        string
+		members, maxMembers, perPod int
+		warning                     string
 	}{
 		{"members: 2, concurrency: 3", 6, 6, 3, ""},
 		{"concurrency: 3", 3, 3, 3, ""},
@@ -45,20 +45,20 @@ func TestConcurrency(t *testing.T) {
 		source := "scenario: pods\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 12, replication_factor: 3}]\n" +
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]\n" +
 			"consumers: [{group: g, topics: [t], processing: {time: 1 ms}, " + c.keys + "}]\n"
-		s, problems := withFiles(source, files)
+		s, problems := parseWithFiles(source, files)
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", c.keys, problems)
 			continue
 		}
-		if g := &s.Groups[0]; g.Members != c.members || g.MostMembers() != c.most || g.PerPod() != c.perPod {
-			t.Errorf("%s: %d to %d consumers, %d per pod; want %d to %d, and %d", c.keys, g.Members, g.MostMembers(), g.PerPod(), c.members, c.most, c.perPod)
+		if g := &s.Groups[0]; g.Members != c.members || g.MaxMembers() != c.maxMembers || g.ConsumersPerPod() != c.perPod {
+			t.Errorf("%s: %d to %d consumers, %d per pod; want %d to %d, and %d", c.keys, g.Members, g.MaxMembers(), g.ConsumersPerPod(), c.members, c.maxMembers, c.perPod)
 		}
 		warned := slices.ContainsFunc(s.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, c.warning) })
 		if warned != (c.warning != "") {
 			t.Errorf("%s: the warnings are %v, want %q", c.keys, s.Warnings, c.warning)
 		}
-		listed := slices.ContainsFunc(s.InEffect(), func(of scenario.SettingsOf) bool {
-			return slices.ContainsFunc(of.Settings, func(e scenario.InEffect) bool { return e.Name == "concurrency" })
+		listed := slices.ContainsFunc(s.EffectiveSettings(), func(owner scenario.SettingsGroup) bool {
+			return slices.ContainsFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == "concurrency" })
 		})
 		if listed != (c.perPod > 1) {
 			t.Errorf("%s: concurrency is listed among the settings: %v", c.keys, listed)
@@ -69,7 +69,7 @@ func TestConcurrency(t *testing.T) {
 	}
 }
 
-func TestStreamsSettings(t *testing.T) {
+func TestResolvesKafkaStreamsSettings(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{"app.properties": "max.warmup.replicas=5\nacceptable.recovery.lag=0"}
 	changed := kafkaconfig.DefaultStreamsConfig()
@@ -81,7 +81,7 @@ func TestStreamsSettings(t *testing.T) {
 		"config: {file: app.properties},":      changed,
 		"config: {max.warmup.replicas: 5, acceptable.recovery.lag: 0},": changed,
 	} {
-		s, problems := withFiles(strings.Replace(small, "members: 2,", "members: 2, state: {size: 1 GB}, "+keys, 1), files)
+		s, problems := parseWithFiles(strings.Replace(smallScenario, "members: 2,", "members: 2, state: {size: 1 GB}, "+keys, 1), files)
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", keys, problems)
 		} else if g := &s.Groups[0]; g.Config.Streams != want || g.HasWarmups() != (keys != "") {

@@ -9,20 +9,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// controllers gives a cluster its dedicated controllers. They may stand in racks without a
-// broker, as the third of a cluster in two zones does; racks: names those too.
-func (s *resolver) controllers(c *scenario.Cluster, f *fileCluster, named []string) {
-	c.Controllers = f.controllers.or(1)
-	if f.controllerList.given() {
-		c.Controllers = len(f.controllerList.is)
+// resolveControllers sets the number and racks of a cluster's dedicated controllers. A controller
+// may be in a rack without brokers, like the third controller of a two-zone cluster; racks: may
+// list such racks too.
+func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNames []string) {
+	c.Controllers = f.controllers.orDefault(1)
+	if f.controllerList.isSet() {
+		c.Controllers = len(f.controllerList.val)
 	}
-	if f.controllerList.known && c.Controllers == 0 {
-		s.problem(f.controllerList.node.at, "controllers has no entry; write controllers: 0 for brokers that are controllers too")
+	if f.controllerList.valid && c.Controllers == 0 {
+		s.errorf(f.controllerList.node.pos, "controllers has no entry; write controllers: 0 for brokers that are controllers too")
 	}
-	s.combined(c, &f.voters)
+	s.resolveCombinedVoters(c, &f.voters)
 	racks := c.Racks()
 	if len(racks) > 0 && racks[0] != "" {
-		for _, rack := range named {
+		for _, rack := range rackNames {
 			if !slices.Contains(racks, rack) {
 				racks = append(racks, rack)
 			}
@@ -30,48 +31,49 @@ func (s *resolver) controllers(c *scenario.Cluster, f *fileCluster, named []stri
 	}
 	c.ControllerRacks = scenario.RoundRobinRacks(racks, c.Controllers)
 	if len(c.Brokers) == 0 {
-		return // what the file says of them could not be read
+		return // the brokers key is invalid and has been reported
 	}
-	for i := range f.controllerList.is {
-		rack := &f.controllerList.is[i].is.rack
-		slip := slices.IndexFunc(racks, func(known string) bool { return slipOf(known, rack.is) })
+	for i := range f.controllerList.val {
+		rack := &f.controllerList.val[i].val.rack
+		typo := slices.IndexFunc(racks, func(known string) bool { return isLikelyTypo(known, rack.val) })
 		switch {
-		case !rack.known:
+		case !rack.valid:
 		case len(c.AllRacks()) == 0:
-			s.problem(rack.node.at, "rack: the cluster has no racks; name them, as in racks: [%s, …]", rack.is)
-		case slip >= 0 && !slices.Contains(racks, rack.is):
-			s.problem(rack.node.at, "rack: there is no rack %s; did you mean %s?", rack.is, racks[slip])
+			s.errorf(rack.node.pos, "rack: the cluster has no racks; name them, as in racks: [%s, …]", rack.val)
+		case typo >= 0 && !slices.Contains(racks, rack.val):
+			s.errorf(rack.node.pos, "rack: there is no rack %s; did you mean %s?", rack.val, racks[typo])
 		default:
-			c.ControllerRacks[i] = rack.is
+			c.ControllerRacks[i] = rack.val
 		}
 	}
 }
 
-// combined notes how many brokers are controllers too, if that is another number than usual. What a
-// file says of them gives way to the keys beside it.
-func (s *resolver) combined(c *scenario.Cluster, voters *value[int]) {
-	brokers, own := len(c.Brokers), voters.known && voters.node.at.within == ""
+// resolveCombinedVoters records how many brokers are also controllers, if the number differs from
+// the default. An imported value that conflicts with the scenario's keys is adjusted instead of
+// reported.
+func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[int]) {
+	brokers, inline := len(c.Brokers), voters.valid && voters.node.pos.importedFrom == ""
 	switch {
-	case !voters.known || brokers == 0:
-	case own && c.Controllers > 0:
-		s.problem(voters.node.at, "voters is how many brokers are controllers too; write controllers: 0 beside it")
-	case own && voters.is > brokers:
-		s.problem(voters.node.at, "voters: %d are more than the %s", voters.is, quantity.FormatCount(brokers, "broker"))
-	case c.Controllers == 0 && min(voters.is, brokers) != c.Voters():
-		c.Combined = min(voters.is, brokers)
+	case !voters.valid || brokers == 0:
+	case inline && c.Controllers > 0:
+		s.errorf(voters.node.pos, "voters is how many brokers are controllers too; write controllers: 0 beside it")
+	case inline && voters.val > brokers:
+		s.errorf(voters.node.pos, "voters: %d are more than the %s", voters.val, quantity.FormatCount(brokers, "broker"))
+	case c.Controllers == 0 && min(voters.val, brokers) != c.VoterCount():
+		c.Combined = min(voters.val, brokers)
 	}
 }
 
-// slipOf reports whether a rack's name is another's with a slip of the pen: another case, letters
-// in another order, one too many or too few. Where one letter is another, both are ordinary: eu-1a
-// and eu-1b.
-func slipOf(known, name string) bool {
+// isLikelyTypo reports whether a rack name looks like a typo of known: it differs in case, by
+// swapped letters, or by one added or missing letter. A single replaced letter is not a typo,
+// because names such as eu-1a and eu-1b are common.
+func isLikelyTypo(known, name string) bool {
 	known, name = strings.ToLower(known), strings.ToLower(name)
-	others := 0
+	mismatches := 0
 	for i := range min(len(known), len(name)) {
 		if known[i] != name[i] {
-			others++
+			mismatches++
 		}
 	}
-	return known == name || len(name) >= 4 && diag.EditDistance(known, name) == 1 && (others != 1 || len(known) != len(name))
+	return known == name || len(name) >= 4 && diag.EditDistance(known, name) == 1 && (mismatches != 1 || len(known) != len(name))
 }

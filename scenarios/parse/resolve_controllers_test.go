@@ -6,20 +6,20 @@ import (
 	"testing"
 )
 
-// inCluster is a scenario with that cluster.
-func inCluster(cluster string) string {
+// scenarioWithCluster returns a minimal scenario with the given cluster and one topic.
+func scenarioWithCluster(cluster string) string {
 	return "scenario: s\nduration: 1 min\ncluster: " + cluster + "\ntopics:\n  - {name: t, partitions: 1, replication_factor: 1}\n"
 }
 
-// TestControllersAreSpreadOverRacks: the order of the broker list says nothing of where
-// controllers stand, and the file may place them.
+// Controllers are spread over the racks regardless of the order of the broker list, unless the file
+// places them explicitly.
 func TestControllersAreSpreadOverRacks(t *testing.T) {
 	t.Parallel()
 	const byZone = "{brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: b}, {rack: c}, {rack: c}], controllers: "
 	for cluster, want := range map[string]string{
 		byZone + "3}":                          "a b c",
 		byZone + "5}":                          "a b c a b",
-		byZone + "0}":                          "a b c", // brokers 1, 3 and 5
+		byZone + "0}":                          "a b c", // the voters are brokers 1, 3 and 5
 		byZone + "[{rack: b}, {}, {rack: b}]}": "b b b",
 		"{brokers: 6, racks: [c, a, b], controllers: 3}":               "c a b",
 		"{brokers: 2, controllers: 3}":                                 "  ",
@@ -33,40 +33,39 @@ func TestControllersAreSpreadOverRacks(t *testing.T) {
 		"{brokers: 2, racks: [a, b, w], controllers: 3}":                                        "a b w",
 		"{brokers: 2, racks: 2, controllers: [{rack: 1}, {rack: 2}, {rack: 3}]}":                "1 2 3",
 	} {
-		c := mustParse(t, inCluster(cluster)).Clusters[0]
+		c := mustParse(t, scenarioWithCluster(cluster)).Clusters[0]
 		if got := strings.Join(c.VoterRacks(), " "); got != want {
 			t.Errorf("%s: controllers in %q, want %q", cluster, got, want)
 		}
 	}
-	c := mustParse(t, inCluster(byZone+"0}")).Clusters[0]
+	c := mustParse(t, scenarioWithCluster(byZone+"0}")).Clusters[0]
 	if got := c.VotingBrokers(); !slices.Equal(got, []int{0, 2, 4}) {
 		t.Errorf("brokers %v vote, counted from 0", got)
 	}
 }
 
-// TestRacksOfControllersThatAreMistaken: another spelling of a broker's rack is no further rack, and where brokers have
-// none controllers have none either.
-func TestRacksOfControllersThatAreMistaken(t *testing.T) {
+// A misspelled broker rack is an error rather than a new rack. Controllers cannot have racks if the
+// brokers have none.
+func TestRejectsInvalidControllerRacks(t *testing.T) {
 	t.Parallel()
 	for cluster, want := range map[string]string{
 		"{brokers: [{rack: Zone-A}, {rack: Zone-B}], controllers: [{rack: zone-a}]}": "rack: there is no rack zone-a; did you mean Zone-A?",
 		"{brokers: 3, controllers: [{rack: a}]}":                                     "rack: the cluster has no racks; name them, as in racks: [a, …]",
 		"{brokers: 2, racks: [a, b, c]}":                                             "racks: 3 racks for 2 brokers; each rack needs at least one",
 	} {
-		_, problems := Scenario("test.yaml", []byte(inCluster(cluster)), Options{})
-		only(t, problems, want)
+		_, problems := Scenario("test.yaml", []byte(scenarioWithCluster(cluster)), Options{})
+		checkSingleProblem(t, problems, want)
 	}
 }
 
-// TestPlacedControllersAndHash: who writes down what a number means says nothing new.
-func TestPlacedControllersAndHash(t *testing.T) {
+func TestExplicitDefaultControllerRacksKeepHash(t *testing.T) {
 	t.Parallel()
-	source := inCluster("{brokers: 3, racks: [a, b, c], controllers: 3}")
+	source := scenarioWithCluster("{brokers: 3, racks: [a, b, c], controllers: 3}")
 	base := mustParse(t, source).SHA256
 	if mustParse(t, source, "cluster.controllers=[{rack: a}, {}, {rack: c}]").SHA256 != base {
 		t.Error("the places that controllers have anyway change the hash")
 	}
-	listed := inCluster("{brokers: 3, racks: [a, b, c], controllers: [{rack: a}, {rack: b}, {rack: c}]}")
+	listed := scenarioWithCluster("{brokers: 3, racks: [a, b, c], controllers: [{rack: a}, {rack: b}, {rack: c}]}")
 	if mustParse(t, listed, "cluster.controllers.1.rack=a").SHA256 == base {
 		t.Error("another place leaves the hash as it is")
 	}
@@ -75,13 +74,13 @@ func TestPlacedControllersAndHash(t *testing.T) {
 	}
 }
 
-// TestWarningOfTheQuorum: a warning comes where the loss of one rack ends all elections, and
-// what it says to do ends it.
-func TestWarningOfTheQuorum(t *testing.T) {
+// There is a warning if the loss of one rack would prevent leader elections, and the suggested fix
+// removes it.
+func TestWarnsWhenRackLossBreaksQuorum(t *testing.T) {
 	t.Parallel()
 	const lossOfA = "faults: [{at: 1 s, kind: rack_loss, target: rack a}]\n"
 	for _, c := range []struct {
-		cluster, more, warning, cure string
+		cluster, extraYAML, warning, fix string
 	}{
 		{"{brokers: 3, controllers: 3}", "", "", ""},
 		{"{brokers: 3, racks: [a], controllers: 3}", lossOfA, "", ""},
@@ -95,7 +94,7 @@ func TestWarningOfTheQuorum(t *testing.T) {
 		{"{brokers: [{rack: a}, {rack: b}], controllers: 3}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
 		{"{brokers: 4, racks: [a, b], controllers: 0}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
 	} {
-		source := inCluster(c.cluster) + c.more
+		source := scenarioWithCluster(c.cluster) + c.extraYAML
 		warnings := mustParse(t, source).Warnings
 		if c.warning == "" {
 			if len(warnings) > 0 {
@@ -107,22 +106,22 @@ func TestWarningOfTheQuorum(t *testing.T) {
 			t.Errorf("%s: warnings %+v", c.cluster, warnings)
 			continue
 		}
-		set := []string{"cluster." + c.cure}
-		if c.cure == "" {
+		set := []string{"cluster." + c.fix}
+		if c.fix == "" {
 			_, advised, _ := strings.Cut(warnings[0].Message, "as in controllers: ")
 			set = []string{"cluster.controllers=" + advised}
-		} else if !strings.Contains(warnings[0].Message, strings.Replace(c.cure, "=", ": ", 1)) {
+		} else if !strings.Contains(warnings[0].Message, strings.Replace(c.fix, "=", ": ", 1)) {
 			t.Errorf("%s: the cure is %s", c.cluster, warnings[0].Message)
 		}
-		if left := mustParse(t, source, set...).Warnings; len(left) > 0 {
-			t.Errorf("%s: after %v there is still %s", c.cluster, set, left[0].Message)
+		if remaining := mustParse(t, source, set...).Warnings; len(remaining) > 0 {
+			t.Errorf("%s: after %v there is still %s", c.cluster, set, remaining[0].Message)
 		}
 	}
 }
 
-// TestRacksTakeControllersAlong: what ends or parts a rack hits the controllers that stand in it,
-// unless the fault names them elsewhere; what happens to brokers does not.
-func TestRacksTakeControllersAlong(t *testing.T) {
+// A rack loss or a network fault on a rack also affects the controllers in it, unless the fault
+// names them separately. A broker fault does not.
+func TestRackFaultsAffectControllersInRack(t *testing.T) {
 	t.Parallel()
 	for fault, want := range map[string][]int{
 		"rack_loss, target: rack a":                                         {101, 104},
@@ -133,13 +132,13 @@ func TestRacksTakeControllersAlong(t *testing.T) {
 		"network_loss, loss: 5 %, between: [[broker 1], [rack b]]":          nil,
 		"broker_crash, target: rack a":                                      nil,
 	} {
-		spec := mustParse(t, inCluster("{brokers: 3, racks: [a, b, c], controllers: 4}")+"faults: [{at: 1 s, kind: "+fault+"}]\n")
+		spec := mustParse(t, scenarioWithCluster("{brokers: 3, racks: [a, b, c], controllers: 4}")+"faults: [{at: 1 s, kind: "+fault+"}]\n")
 		f := &spec.Faults[0]
 		target := &f.Target
 		if len(f.Between[0]) > 0 {
 			target = &f.Between[0][0]
 		}
-		if got := f.TakenAlong(&spec.Clusters[0], target); !slices.Equal(got, want) {
+		if got := f.AffectedControllers(&spec.Clusters[0], target); !slices.Equal(got, want) {
 			t.Errorf("%s takes the controllers %v along, want %v", fault, got, want)
 		}
 	}

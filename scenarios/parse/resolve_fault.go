@@ -9,106 +9,106 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func (s *resolver) faults() {
-	s.added = s.addBrokers()
-	var files []*fileFault
-	for i := range s.file.faults.is {
-		if v := &s.file.faults.is[i]; v.known {
-			s.spec.Faults, files = append(s.spec.Faults, s.fault(v)), append(files, &v.is)
+func (s *resolver) resolveFaults() {
+	s.addedBrokers = s.registerAddedBrokers()
+	var raw []*rawFault
+	for i := range s.file.faults.val {
+		if v := &s.file.faults.val[i]; v.valid {
+			s.spec.Faults, raw = append(s.spec.Faults, s.resolveFault(v)), append(raw, &v.val)
 		}
 	}
-	s.orderMoves(files)
-	s.fleets()
+	s.assignReassignmentBrokers(raw)
+	s.resolveFleets()
 }
 
-func (s *resolver) fault(v *value[fileFault]) scenario.Fault {
-	f := &v.is
+func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
+	f := &v.val
 	out := scenario.Fault{
-		At: f.at.is, Kind: f.kind.is, Duration: f.duration.or(scenario.Forever), Line: max(0, v.node.at.line),
-		Delay: f.delay.is, Jitter: f.jitter.is, Loss: f.loss.is, Factor: f.factor.is, Share: f.share.is, Pause: f.pause.is, Topic: -1,
+		At: f.at.val, Kind: f.kind.val, Duration: f.duration.orDefault(scenario.Forever), Line: max(0, v.node.pos.line),
+		Delay: f.delay.val, Jitter: f.jitter.val, Loss: f.loss.val, Factor: f.factor.val, Share: f.share.val, Pause: f.pause.val, Topic: -1,
 	}
-	s.faultTime(f, v.node)
-	cluster, good := s.clusterOf(&f.cluster)
-	if !f.kind.known || !good {
+	s.checkFaultTime(f, v.node)
+	cluster, ok := s.lookupCluster(&f.cluster)
+	if !f.kind.valid || !ok {
 		return out
 	}
 	if out.Kind == scenario.RollingRestart && out.Duration == scenario.Forever {
-		out.Duration = 0 // a restart begins at once; Forever would never go on to the next broker
+		out.Duration = 0 // restart immediately; with Forever the next broker would never be restarted
 	}
-	rule := f.kind.is.Traits().Rule
-	s.faultKeys(f, v.node, rule)
-	if f.delay.known && f.jitter.known && f.jitter.is > f.delay.is {
-		s.problem(f.jitter.node.at, "jitter: %s is more than the delay of %s; a delay cannot be negative", quantity.FormatDuration(f.jitter.is), quantity.FormatDuration(f.delay.is))
+	rule := f.kind.val.Traits().Rule
+	s.checkFaultKeys(f, v.node, rule)
+	if f.delay.valid && f.jitter.valid && f.jitter.val > f.delay.val {
+		s.errorf(f.jitter.node.pos, "jitter: %s is more than the delay of %s; a delay cannot be negative", quantity.FormatDuration(f.jitter.val), quantity.FormatDuration(f.delay.val))
 	}
 	if f.isRandom() {
-		out.Process = s.faultProcess(f, v.node, rule, cluster)
+		out.Process = s.resolveFaultProcess(f, v.node, rule, cluster)
 		if cluster >= 0 {
 			out.Target = scenario.Target{Kind: scenario.TargetCluster, Cluster: cluster}
 		}
 		return out
 	}
-	s.loneFault(v.node)
-	if f.kind.is == scenario.ConfigChange {
-		s.configChange(&out, v, cluster)
+	s.rejectCorrelationKeys(v.node)
+	if f.kind.val == scenario.ConfigChange {
+		s.resolveConfigChange(&out, v, cluster)
 		return out
 	}
-	if f.kind.is == scenario.AddPartitions {
-		s.addPartitions(&out, v, cluster)
+	if f.kind.val == scenario.AddPartitions {
+		s.resolveAddPartitions(&out, v, cluster)
 		return out
 	}
-	if f.kind.is.Moves() {
-		s.move(&out, v, rule, cluster)
+	if f.kind.val.MovesReplicas() {
+		s.resolveReassignment(&out, v, rule, cluster)
 		return out
 	}
-	out.Between = s.sides(f, cluster)
-	out.Target = s.faultTarget(v, rule, cluster)
-	if f.kind.is == scenario.RollingRestart {
-		s.migration(&out, f)
+	out.Between = s.resolveNetworkSides(f, cluster)
+	out.Target = s.resolveFaultTarget(v, rule, cluster)
+	if f.kind.val == scenario.RollingRestart {
+		s.resolveProtocolMigration(&out, f)
 	}
-	if f.kind.is == scenario.Evacuation {
-		s.evacuation(&out, f)
+	if f.kind.val == scenario.Evacuation {
+		s.resolveEvacuation(&out, f)
 	}
-	if f.kind.is == scenario.GroupSwitch {
-		s.groupSwitch(&out, f)
+	if f.kind.val == scenario.GroupSwitch {
+		s.resolveGroupSwitch(&out, f)
 	}
 	return out
 }
 
-func (s *resolver) faultTime(f *fileFault, at *node) {
+func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	random := f.isRandom()
 	switch {
-	case !f.at.given() && !random:
-		s.problem(at.at, "at is missing in a fault; add when it begins, as in at: 30 s, or a process that makes it random")
-	case f.at.given() && random:
-		s.problem(f.at.node.at, "at does not go with process, mtbf and each; a fault begins at a time or at random")
-	case f.at.known && s.file.duration.known && f.at.is >= s.spec.Duration:
-		s.problem(f.at.node.at, "at: %s is not before the end of the scenario, whose duration is %s; the fault would never happen", quantity.FormatDuration(f.at.is), quantity.FormatDuration(s.spec.Duration))
+	case !f.at.isSet() && !random:
+		s.errorf(n.pos, "at is missing in a fault; add when it begins, as in at: 30 s, or a process that makes it random")
+	case f.at.isSet() && random:
+		s.errorf(f.at.node.pos, "at does not go with process, mtbf and each; a fault begins at a time or at random")
+	case f.at.valid && s.file.duration.valid && f.at.val >= s.spec.Duration:
+		s.errorf(f.at.node.pos, "at: %s is not before the end of the scenario, whose duration is %s; the fault would never happen", quantity.FormatDuration(f.at.val), quantity.FormatDuration(s.spec.Duration))
 	}
-	if f.random.given() && !random {
-		s.problem(f.random.node.at, "duration: a random one belongs to a random fault (process: exponential); write one time, as in 20 s")
+	if f.randomDuration.isSet() && !random {
+		s.errorf(f.randomDuration.node.pos, "duration: a random one belongs to a random fault (process: exponential); write one time, as in 20 s")
 	}
 }
 
-// faultKeys checks that a fault has the keys of its kind and no other's.
-func (s *resolver) faultKeys(f *fileFault, at *node, rule scenario.FaultRule) {
-	kind := f.kind.is
+// checkFaultKeys checks that a fault has the required keys of its kind and no keys of other kinds.
+func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultRule) {
+	kind := f.kind.val
 	for _, key := range []string{"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions", "pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every"} {
-		given := at.get(key)
+		given := n.get(key)
 		switch {
-		case given == nil && key == "between" && f.target.given(): // faultTarget says that it stands in its place
+		case given == nil && key == "between" && f.target.isSet(): // resolveFaultTarget reports a target used instead of between
 		case given == nil && key == "to" && kind == scenario.Reassign:
-			s.problem(at.at, "to is missing in a reassign; add the brokers that are to have the replicas, as in to: [4, 5, 6]")
+			s.errorf(n.pos, "to is missing in a reassign; add the brokers that are to have the replicas, as in to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):
-			s.problem(at.at, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), exampleOf(key))
+			s.errorf(n.pos, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), faultKeyExample(key))
 		case given == nil || slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key):
 		case key == "between" && rule.AllowsBetween:
 		default:
-			s.problem(given.at, "%s does not belong to %s; remove it (%s)", key, faultKindWithArticle(kind), homeOf(key))
+			s.errorf(given.pos, "%s does not belong to %s; remove it (%s)", key, faultKindWithArticle(kind), describeKindsWithKey(key))
 		}
 	}
 }
 
-func exampleOf(key string) string {
+func faultKeyExample(key string) string {
 	switch key {
 	case "between":
 		return "between: [[broker 1], [broker 2, broker 3]]"
@@ -133,11 +133,11 @@ func exampleOf(key string) string {
 	}
 }
 
-// homeOf names the kinds that a key belongs to.
-func homeOf(key string) string {
+// describeKindsWithKey returns a hint that lists the fault kinds that accept a key.
+func describeKindsWithKey(key string) string {
 	var kinds []string
-	for _, w := range faultKinds() {
-		rule := w.is.Traits().Rule
+	for _, w := range faultKindChoices() {
+		rule := w.val.Traits().Rule
 		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) || key == "between" && rule.AllowsBetween {
 			kinds = append(kinds, w.text)
 		}
@@ -145,59 +145,59 @@ func homeOf(key string) string {
 	return "it belongs to " + strings.Join(kinds, ", ")
 }
 
-// faultTarget resolves the target and checks that it fits the kind.
-func (s *resolver) faultTarget(v *value[fileFault], rule scenario.FaultRule, cluster int) scenario.Target {
-	f := &v.is
-	kind := f.kind.is
+// resolveFaultTarget resolves a fault's target and checks that the fault's kind supports it.
+func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.FaultRule, cluster int) scenario.Target {
+	f := &v.val
+	kind := f.kind.val
 	switch {
-	case kind == scenario.NetworkPartition && f.target.given():
-		s.problem(f.target.node.at, "target: a partition is between two sides and has no target; write %s", exampleOf("between"))
-	case f.between.given() && f.target.given():
-		s.problem(f.target.node.at, "target and between are both given; keep one")
-	case f.target.known:
-		return s.fittingTarget(f, rule, cluster)
-	case f.target.given() || f.between.given() || kind == scenario.NetworkPartition:
+	case kind == scenario.NetworkPartition && f.target.isSet():
+		s.errorf(f.target.node.pos, "target: a partition is between two sides and has no target; write %s", faultKeyExample("between"))
+	case f.networkSides.isSet() && f.target.isSet():
+		s.errorf(f.target.node.pos, "target and between are both given; keep one")
+	case f.target.valid:
+		return s.resolveExplicitTarget(f, rule, cluster)
+	case f.target.isSet() || f.networkSides.isSet() || kind == scenario.NetworkPartition:
 	case rule.TargetOptional:
 		if cluster < 0 && len(s.spec.Clusters) > 1 {
-			s.problem(v.node.at, "target is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(kind))
+			s.errorf(v.node.pos, "target is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(kind))
 		}
 		return scenario.Target{Kind: scenario.TargetEach, Cluster: max(0, cluster)}
 	default:
 		sides := ""
 		if rule.AllowsBetween {
-			sides = ", or two sides, as in " + exampleOf("between")
+			sides = ", or two sides, as in " + faultKeyExample("between")
 		}
-		s.problem(v.node.at, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), listKinds(rule.Targets), sides)
+		s.errorf(v.node.pos, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), formatTargetKinds(rule.Targets), sides)
 	}
 	return scenario.Target{}
 }
 
-func (s *resolver) fittingTarget(f *fileFault, rule scenario.FaultRule, cluster int) scenario.Target {
-	at := f.target.node.at
-	text := f.target.is
-	if _, named := s.producersNamed[text]; named && f.kind.is == scenario.ProducerCrash {
-		text = "producer " + text // nothing else can be meant
+func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultRule, cluster int) scenario.Target {
+	pos := f.target.node.pos
+	text := f.target.val
+	if _, named := s.producersByName[text]; named && f.kind.val == scenario.ProducerCrash {
+		text = "producer " + text // the target of a producer_crash can only be a producer
 	}
-	if f.kind.is.Traits().Hits == scenario.Services && !strings.Contains(strings.TrimSpace(text), " ") {
+	if f.kind.val.Traits().Scope == scenario.AffectsServices && !strings.Contains(strings.TrimSpace(text), " ") {
 		text = "service " + text
 	}
-	if f.kind.is == scenario.Evacuation {
-		text = s.clusterWords(text)
+	if f.kind.val == scenario.Evacuation {
+		text = s.qualifyClusterTarget(text)
 	}
-	target, err := s.target(text, cluster)
+	target, err := s.resolveTarget(text, cluster)
 	switch {
 	case err != nil:
-		s.problem(at, "target: %s %v", quantity.Quote(f.target.is), err)
-		return scenario.Target{} // its indexes refer to nothing
+		s.errorf(pos, "target: %s %v", quantity.Quote(f.target.val), err)
+		return scenario.Target{} // the indexes in target are invalid
 	case !slices.Contains(rule.Targets, target.Kind):
-		s.problem(at, "target: %s cannot hit %s; it hits one of %s", faultKindWithArticle(f.kind.is), quantity.Quote(f.target.is), listKinds(rule.Targets))
+		s.errorf(pos, "target: %s cannot hit %s; it hits one of %s", faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.Targets))
 	case cluster >= 0 && target.Kind != scenario.TargetClients && target.Cluster != cluster:
-		s.problem(at, "target: %s is not in the cluster that the fault names", quantity.Quote(f.target.is))
+		s.errorf(pos, "target: %s is not in the cluster that the fault names", quantity.Quote(f.target.val))
 	}
 	return target
 }
 
-func listKinds(kinds []scenario.TargetKind) string {
+func formatTargetKinds(kinds []scenario.TargetKind) string {
 	words := make([]string, 0, len(kinds)+1)
 	for _, k := range kinds {
 		words = append(words, k.String())
@@ -208,33 +208,33 @@ func listKinds(kinds []scenario.TargetKind) string {
 	return strings.Join(words, ", ")
 }
 
-// sides resolves between.
-func (s *resolver) sides(f *fileFault, cluster int) (sides [2][]scenario.Target) {
-	if !f.between.known {
+// resolveNetworkSides resolves the two lists of targets in a network fault's between key.
+func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]scenario.Target) {
+	if !f.networkSides.valid {
 		return sides
 	}
-	if len(f.between.is) != 2 {
-		s.problem(f.between.node.at, "between has %s; it needs two sides, as in %s", quantity.FormatCount(len(f.between.is), "list"), exampleOf("between"))
+	if len(f.networkSides.val) != 2 {
+		s.errorf(f.networkSides.node.pos, "between has %s; it needs two sides, as in %s", quantity.FormatCount(len(f.networkSides.val), "list"), faultKeyExample("between"))
 		return sides
 	}
-	for i := range f.between.is {
-		side := &f.between.is[i]
-		if side.known && len(side.is) == 0 {
-			s.problem(side.node.at, "between: one side is empty; name at least one target on each, as in %s", exampleOf("between"))
+	for i := range f.networkSides.val {
+		side := &f.networkSides.val[i]
+		if side.valid && len(side.val) == 0 {
+			s.errorf(side.node.pos, "between: one side is empty; name at least one target on each, as in %s", faultKeyExample("between"))
 		}
-		for j := range side.is {
-			text := &side.is[j]
-			if !text.known {
+		for j := range side.val {
+			text := &side.val[j]
+			if !text.valid {
 				continue
 			}
-			target, err := s.target(text.is, cluster)
+			target, err := s.resolveTarget(text.val, cluster)
 			switch {
 			case err != nil:
-				s.problem(text.node.at, "between: %s %v", quantity.Quote(text.is), err)
+				s.errorf(text.node.pos, "between: %s %v", quantity.Quote(text.val), err)
 			case target.Kind == scenario.TargetEach || target.Kind == scenario.TargetRandomBroker:
-				s.problem(text.node.at, "between: %s does not say which; name the brokers", quantity.Quote(text.is))
+				s.errorf(text.node.pos, "between: %s does not say which; name the brokers", quantity.Quote(text.val))
 			case slices.Contains(sides[0], target) || slices.Contains(sides[1], target):
-				s.problem(text.node.at, "between: %s is named twice; it can be on one side only", text.is)
+				s.errorf(text.node.pos, "between: %s is named twice; it can be on one side only", text.val)
 			default:
 				sides[i] = append(sides[i], target)
 			}
@@ -243,76 +243,78 @@ func (s *resolver) sides(f *fileFault, cluster int) (sides [2][]scenario.Target)
 	return sides
 }
 
-// configChange resolves the topic, as topic: NAME or target: topic NAME, and
-// checks the settings.
-func (s *resolver) configChange(out *scenario.Fault, v *value[fileFault], cluster int) {
-	f := &v.is
-	name, at := f.topic.is, f.topic.node
+// resolveConfigChange resolves the topic of a config_change, given as topic: NAME or target: topic
+// NAME, and validates the new settings.
+func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFault], cluster int) {
+	f := &v.val
+	name, n := f.topic.val, f.topic.node
 	switch {
-	case f.topic.given() && f.target.given():
-		s.problem(f.target.node.at, "target and topic are both given; keep one")
+	case f.topic.isSet() && f.target.isSet():
+		s.errorf(f.target.node.pos, "target and topic are both given; keep one")
 		return
-	case f.target.known:
-		words := strings.Fields(f.target.is)
+	case f.target.valid:
+		words := strings.Fields(f.target.val)
 		if len(words) != 2 || words[0] != "topic" {
-			s.problem(f.target.node.at, "target: a config_change cannot hit %s; it hits topic NAME", quantity.Quote(f.target.is))
+			s.errorf(f.target.node.pos, "target: a config_change cannot hit %s; it hits topic NAME", quantity.Quote(f.target.val))
 			return
 		}
-		name, at = words[1], f.target.node
-	case !f.topic.given() && !f.target.given():
-		s.problem(v.node.at, "topic is missing in a config_change; add topic: NAME")
+		name, n = words[1], f.target.node
+	case !f.topic.isSet() && !f.target.isSet():
+		s.errorf(v.node.pos, "topic is missing in a config_change; add topic: NAME")
 		return
-	case !f.topic.known:
+	case !f.topic.valid:
 		return
 	}
-	topic, err := s.topic(name, cluster)
+	topic, err := s.lookupTopic(name, cluster)
 	if err != nil {
-		s.problem(at.at, "topic: %s %v", quantity.QuoteName(name), err)
+		s.errorf(n.pos, "topic: %s %v", quantity.QuoteName(name), err)
 		return
 	}
 	out.Topic, out.Target.Cluster = topic, s.spec.Topics[topic].Cluster
-	if !s.tooMany() {
-		_, problems := kafkaconfig.DecodeTopicConfig(s.spec.Topics[topic].Config, f.config.is)
-		s.adopt(f.config.node, problems)
+	if !s.hasTooManyProblems() {
+		_, problems := kafkaconfig.DecodeTopicConfig(s.spec.Topics[topic].Config, f.config.val)
+		s.addProblems(f.config.node, problems)
 	}
-	for _, setting := range f.config.is {
+	for _, setting := range f.config.val {
 		out.Change = append(out.Change, scenario.ConfigChangeValue{Name: setting.Name, Value: setting.Value})
 	}
-	if f.config.known && len(f.config.is) == 0 {
-		s.problem(f.config.node.at, "config has no entry; add what changes, as in %s", exampleOf("config"))
+	if f.config.valid && len(f.config.val) == 0 {
+		s.errorf(f.config.node.pos, "config has no entry; add what changes, as in %s", faultKeyExample("config"))
 	}
 }
 
-// addPartitions resolves the topic and checks that it grows.
-func (s *resolver) addPartitions(out *scenario.Fault, v *value[fileFault], cluster int) {
-	f := &v.is
-	if f.target.given() {
-		s.problem(f.target.node.at, "target: add_partitions has none; write topic: NAME")
+// resolveAddPartitions resolves the topic of an add_partitions fault and checks that the partition
+// count increases.
+func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFault], cluster int) {
+	f := &v.val
+	if f.target.isSet() {
+		s.errorf(f.target.node.pos, "target: add_partitions has none; write topic: NAME")
 	}
 	if duration := v.node.get("duration"); duration != nil {
-		s.problem(duration.at, "duration: partitions cannot be taken away again; remove it")
+		s.errorf(duration.pos, "duration: partitions cannot be taken away again; remove it")
 	}
-	if !f.topic.known {
+	if !f.topic.valid {
 		return
 	}
-	topic, err := s.topic(f.topic.is, cluster)
+	topic, err := s.lookupTopic(f.topic.val, cluster)
 	if err != nil {
-		s.problem(f.topic.node.at, "topic: %s %v", quantity.QuoteName(f.topic.is), err)
+		s.errorf(f.topic.node.pos, "topic: %s %v", quantity.QuoteName(f.topic.val), err)
 		return
 	}
-	out.Topic, out.Target.Cluster, out.Partitions = topic, s.spec.Topics[topic].Cluster, f.partitions.is
-	has := s.spec.Topics[topic].Partitions
+	out.Topic, out.Target.Cluster, out.Partitions = topic, s.spec.Topics[topic].Cluster, f.partitions.val
+	current := s.spec.Topics[topic].Partitions
 	for i := range s.spec.Faults {
 		if before := &s.spec.Faults[i]; before.Kind == scenario.AddPartitions && before.Topic == topic && before.At <= out.At {
-			has = max(has, before.Partitions)
+			current = max(current, before.Partitions)
 		}
 	}
-	if f.partitions.known && f.partitions.is <= has {
-		s.problem(f.partitions.node.at, "partitions: %s has %d by then; it is the number afterwards, and must be larger", f.topic.is, has)
+	if f.partitions.valid && f.partitions.val <= current {
+		s.errorf(f.partitions.node.pos, "partitions: %s has %d by then; it is the number afterwards, and must be larger", f.topic.val, current)
 	}
 }
 
-// faultKindWithArticle is a fault of this kind in a sentence: an evacuation.
+// faultKindWithArticle returns the name of a fault kind with its indefinite article, such as "an
+// evacuation".
 func faultKindWithArticle(k scenario.FaultKind) string {
 	word := k.String()
 	if strings.ContainsRune("aeiou", rune(word[0])) {
@@ -321,11 +323,11 @@ func faultKindWithArticle(k scenario.FaultKind) string {
 	return "a " + word
 }
 
-// faultKinds are the kinds as a file writes them.
-func faultKinds() []word[scenario.FaultKind] {
-	var words []word[scenario.FaultKind]
+// faultKindChoices returns all fault kinds with their names in a scenario file.
+func faultKindChoices() []enumChoice[scenario.FaultKind] {
+	var words []enumChoice[scenario.FaultKind]
 	for i, t := range scenario.AllFaultTraits() {
-		words = append(words, word[scenario.FaultKind]{t.Name, scenario.FaultKind(i + 1)})
+		words = append(words, enumChoice[scenario.FaultKind]{t.Name, scenario.FaultKind(i + 1)})
 	}
 	return words
 }

@@ -6,46 +6,46 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// fleets resolves those that the file names. Their faults stand behind all others, each with the
-// place of its fleet.
-func (s *resolver) fleets() {
-	isFleet := func(v value[fileFault]) bool { return v.is.fleet.given() }
-	if !slices.ContainsFunc(s.file.faults.is, isFleet) {
+// resolveFleets expands the fleet entries into random faults. These are appended after all other
+// faults, and have the position of their fleet entry.
+func (s *resolver) resolveFleets() {
+	isFleet := func(v yamlValue[rawFault]) bool { return v.val.fleet.isSet() }
+	if !slices.ContainsFunc(s.file.faults.val, isFleet) {
 		return
 	}
-	var own, fleets []value[fileFault]
-	for _, v := range s.file.faults.is {
+	var explicit, fleets []yamlValue[rawFault]
+	for _, v := range s.file.faults.val {
 		if isFleet(v) {
 			fleets = append(fleets, v)
 		} else {
-			own = append(own, v)
+			explicit = append(explicit, v)
 		}
 	}
-	s.file.faults.is = own
+	s.file.faults.val = explicit
 	for i := range fleets {
-		s.fleet(&fleets[i])
+		s.resolveFleet(&fleets[i])
 	}
 }
 
-func (s *resolver) fleet(v *value[fileFault]) {
-	f := &v.is.fleet.is
-	only, good := s.clusterOf(&f.cluster)
-	if !good || !f.machines.known {
+func (s *resolver) resolveFleet(v *yamlValue[rawFault]) {
+	f := &v.val.fleet.val
+	selected, ok := s.lookupCluster(&f.cluster)
+	if !ok || !f.machines.valid {
 		return
 	}
 	for i := range s.spec.Clusters {
 		c := &s.spec.Clusters[i]
-		if only >= 0 && only != i {
+		if selected >= 0 && selected != i {
 			continue
 		}
 		if c.Fleet.Machines != 0 {
-			s.problem(v.node.at, "a second fleet for the same cluster; it has the one of line %d", c.Fleet.Line)
+			s.errorf(v.node.pos, "a second fleet for the same cluster; it has the one of line %d", c.Fleet.Line)
 			return
 		}
-		c.Fleet = scenario.Fleet{Machines: f.machines.is, Rates: f.rates.or(scenario.LikelyRates), Line: max(0, v.node.at.line)}
+		c.Fleet = scenario.Fleet{Machines: f.machines.val, Rates: f.rates.orDefault(scenario.LikelyRates), Line: max(0, v.node.pos.line)}
 		for _, fault := range s.spec.FleetFaults(i) {
 			s.spec.Faults = append(s.spec.Faults, fault)
-			s.file.faults.is = append(s.file.faults.is, value[fileFault]{node: v.node, is: fileFault{process: value[scenario.FaultLaw]{node: v.node}}})
+			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{node: v.node, val: rawFault{process: yamlValue[scenario.FaultDistribution]{node: v.node}}})
 		}
 	}
 }

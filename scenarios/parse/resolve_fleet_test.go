@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const fleetOf = `scenario: years
+const fleetScenarioTemplate = `scenario: years
 duration: 1 h
 cluster: {brokers: 6, racks: 3, controllers: 3, hardware: HARDWARE}
 topics:
@@ -15,44 +15,44 @@ topics:
 faults:
 `
 
-// TestFleetsOfHardware: a scenario in which nothing fails at random gets what its machines are
-// known for, the same as if its file said so.
-func TestFleetsOfHardware(t *testing.T) {
+// WithFleet adds the typical failures of the hardware to a scenario without random faults, as if
+// the file had named that fleet.
+func TestWithFleetAddsDefaultFleetOfHardware(t *testing.T) {
 	t.Parallel()
 	for hardware, fleet := range map[string]string{
 		"i3en.2xlarge": "aws_nvme", "d2.xlarge-2016": "aws_nvme", "{profile: i3en.2xlarge, cores: 4}": "aws_nvme",
 		"m5.large": "aws_ebs", "m5.large-gp2": "aws_ebs", "m7g.xlarge": "aws_ebs",
 		"container": "own_hdd", "ci-runner": "own_hdd",
 	} {
-		text := strings.Replace(fleetOf, "HARDWARE", hardware, 1) + "  - {at: 1 min, kind: broker_crash, target: broker 1}\n"
-		planned, written := mustParse(t, text), mustParse(t, text+"  - {fleet: "+fleet+"}\n")
-		if planned.HasFleet() || !written.HasFleet() {
-			t.Errorf("%s: a fleet is there %v without one, %v with one", hardware, planned.HasFleet(), written.HasFleet())
+		text := strings.Replace(fleetScenarioTemplate, "HARDWARE", hardware, 1) + "  - {at: 1 min, kind: broker_crash, target: broker 1}\n"
+		implicit, explicit := mustParse(t, text), mustParse(t, text+"  - {fleet: "+fleet+"}\n")
+		if implicit.HasFleet() || !explicit.HasFleet() {
+			t.Errorf("%s: a fleet is there %v without one, %v with one", hardware, implicit.HasFleet(), explicit.HasFleet())
 		}
-		if got := planned.WithFleet(); got.SHA256 != written.SHA256 || len(got.Faults) < 10 {
-			t.Errorf("%s: %d faults, want the %d of %s", hardware, len(got.Faults), len(written.Faults), fleet)
+		if got := implicit.WithDefaultFleet(); got.SHA256 != explicit.SHA256 || len(got.Faults) < 10 {
+			t.Errorf("%s: %d faults, want the %d of %s", hardware, len(got.Faults), len(explicit.Faults), fleet)
 		}
-		if written.WithFleet() != written {
+		if explicit.WithDefaultFleet() != explicit {
 			t.Errorf("%s: a fleet is replaced", hardware)
 		}
 	}
 }
 
-// TestAtRates: other rates are those that a file can name.
-func TestAtRates(t *testing.T) {
+// AtRates gives the same scenario as setting the fleet's rates key.
+func TestAtRatesEqualsRatesKey(t *testing.T) {
 	t.Parallel()
-	text := strings.Replace(fleetOf, "HARDWARE", "m7g.xlarge", 1)
+	text := strings.Replace(fleetScenarioTemplate, "HARDWARE", "m7g.xlarge", 1)
 	likely, high := mustParse(t, text+"  - {fleet: aws_ebs}\n"), mustParse(t, text+"  - {fleet: aws_ebs, rates: high}\n")
-	if got := likely.AtRates(scenario.HighRates); got.SHA256 != high.SHA256 || got.SHA256 == likely.SHA256 {
+	if got := likely.WithFailureRates(scenario.HighRates); got.SHA256 != high.SHA256 || got.SHA256 == likely.SHA256 {
 		t.Errorf("at high rates it is not the scenario with rates: high")
 	}
-	if likely.AtRates(scenario.LikelyRates) != likely {
+	if likely.WithFailureRates(scenario.LikelyRates) != likely {
 		t.Error("at its own rates it is not itself")
 	}
-	if calm := mustParse(t, text+"  - {process: exponential, mtbf: 1 h, each: broker, kind: broker_crash}\n"); calm.AtRates(scenario.HighRates) != calm {
+	if noFleet := mustParse(t, text+"  - {process: exponential, mtbf: 1 h, each: broker, kind: broker_crash}\n"); noFleet.WithFailureRates(scenario.HighRates) != noFleet {
 		t.Error("a scenario without a fleet is not itself at other rates")
 	}
-	if fast, slow := likely.AtRates(scenario.LowRates).Clusters[0].CopyRate(), high.Clusters[0].CopyRate(); fast != 200e6 || slow != 50e6 {
+	if fast, slow := likely.WithFailureRates(scenario.LowRates).Clusters[0].ReplicationRate(), high.Clusters[0].ReplicationRate(); fast != 200e6 || slow != 50e6 {
 		t.Errorf("copies %v at low rates and %v at high ones, want 200 and 50 MB/s", fast, slow)
 	}
 }

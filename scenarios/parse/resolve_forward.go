@@ -8,134 +8,137 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// forward finds the topic into which a group copies what it reads, or nil.
-func (s *resolver) forward(g *scenario.Group, f *fileConsumer) *int {
-	w := &f.forward.is
-	if !w.topic.given() || len(g.Topics) == 0 {
+// resolveForwardTopic returns the index of the topic to which a group forwards its records, or nil.
+func (s *resolver) resolveForwardTopic(g *scenario.Group, f *rawConsumerGroup) *int {
+	w := &f.forward.val
+	if !w.topic.isSet() || len(g.Topics) == 0 {
 		return nil
 	}
-	topic, good := s.topicElsewhere("forward", &w.topic, &w.cluster, g.Cluster, &f.alike)
-	if !good {
+	topic, ok := s.lookupRemoteTopic("forward", &w.topic, &w.cluster, g.Cluster, &f.repeatInfo)
+	if !ok {
 		return nil
 	}
 	return &topic
 }
 
-// writersOf has the producers with which a group writes what it forwards, or has to try again.
-func (s *resolver) writersOf(g *scenario.Group, f *fileConsumer) {
+// resolveGroupProducer creates the producer that a group uses to forward records or to write to its
+// retry topic.
+func (s *resolver) resolveGroupProducer(g *scenario.Group, f *rawConsumerGroup) {
 	if g.Forward != nil {
-		g.Writer = s.writer(g, f, *g.Forward)
+		g.Writer = s.newGroupProducer(g, f, *g.Forward)
 	} else if x := g.Processing.Failing; x != nil && x.Then == scenario.RetryTopic && len(g.Topics) > 0 {
-		x.Writer = s.writer(g, f, g.Topics[0]) // its retry topic is as that one
+		x.Writer = s.newGroupProducer(g, f, g.Topics[0]) // the retry topic is modelled on the group's first topic
 	}
 }
 
-// writer is the producer with which a group writes: the one of its name says how, else it has the
-// defaults of the group's framework and client.
-func (s *resolver) writer(g *scenario.Group, f *fileConsumer, topic int) *scenario.Producer {
+// newGroupProducer returns the producer that a group writes with. Its settings come from the
+// producer entry with the group's name, and otherwise from the defaults of the group's framework
+// and client.
+func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topic int) *scenario.Producer {
 	p := &scenario.Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: scenario.Poisson, Partitioner: scenario.DefaultPartitioner}
-	said := s.writerNamed(g.Name, "group "+g.Name+" writes the records that it reads, so its producer has only a client, settings and transactions",
+	entry := s.takeProducerSettings(g.Name, "group "+g.Name+" writes the records that it reads, so its producer has only a client, settings and transactions",
 		"client", "config", "client_options", "transactions", "user", "compression_ratio")
-	p.Client = said.is.client.or(g.Client)
-	own := *said
-	own.is.name.is = g.Name
-	if g.Delivery == scenario.ExactlyOnce && !own.is.transactions.known {
-		own.is.transactions.known, own.is.transactions.node = true, f.delivery.node
+	p.Client = entry.val.client.orDefault(g.Client)
+	merged := *entry
+	merged.val.name.val = g.Name
+	if g.Delivery == scenario.ExactlyOnce && !merged.val.transactions.valid {
+		merged.val.transactions.valid, merged.val.transactions.node = true, f.delivery.node
 	}
-	if f.framework.known && p.Client == scenario.Java {
-		framework := frameworkNamed(f.framework.node.text)
-		for _, h := range framework.byItself(kafkaconfig.ProducerScope, nil) {
-			if !slices.ContainsFunc(said.is.config.is, func(x scenario.Setting) bool { return x.Name == h.kafka }) {
-				own.is.config.is = append(slices.Clip(own.is.config.is), scenario.Setting{Name: h.kafka, Value: h.value, By: framework.name})
+	if f.framework.valid && p.Client == scenario.Java {
+		framework := frameworkByName(f.framework.node.text)
+		for _, h := range framework.addDefaults(kafkaconfig.ProducerScope, nil) {
+			if !slices.ContainsFunc(entry.val.config.val, func(x scenario.Setting) bool { return x.Name == h.kafkaName }) {
+				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{Name: h.kafkaName, Value: h.value, DefaultOf: framework.name})
 			}
 		}
 	}
-	s.producerConfig(p, &own)
+	s.resolveProducerConfig(p, &merged)
 	return p
 }
 
-// writerNamed is what the file says of the producer with which somebody of this name writes; an empty one if it says nothing.
-// Only some keys have a meaning there.
-func (s *resolver) writerNamed(name, why string, keys ...string) *value[fileProducer] {
-	said := &value[fileProducer]{node: &node{}}
-	s.writers = slices.DeleteFunc(s.writers, func(v *value[fileProducer]) bool {
-		its := v.is.name.is == name
-		if its {
-			said = v
+// takeProducerSettings removes and returns the settings-only producer entry with the given name, or
+// an empty entry if there is none. It reports keys other than name, count and the given keys.
+func (s *resolver) takeProducerSettings(name, reason string, keys ...string) *yamlValue[rawProducer] {
+	entry := &yamlValue[rawProducer]{node: &node{}}
+	s.settingsOnlyProducers = slices.DeleteFunc(s.settingsOnlyProducers, func(v *yamlValue[rawProducer]) bool {
+		matches := v.val.name.val == name
+		if matches {
+			entry = v
 		}
-		return its
+		return matches
 	})
-	for _, e := range said.node.entries {
+	for _, e := range entry.node.entries {
 		if e.key != "name" && e.key != "count" && !slices.Contains(keys, e.key) {
-			s.problem(e.at, "%s: %s; remove it", e.key, why)
+			s.errorf(e.pos, "%s: %s; remove it", e.key, reason)
 		}
 	}
-	return said
+	return entry
 }
 
-// idleWriters refuses producers without a rate and a topic that are no group's.
-func (s *resolver) idleWriters() {
-	for _, v := range s.writers {
-		if !v.is.name.known {
+// reportUnusedProducerSettings reports producers without a topic and a rate that belong to no group
+// or service.
+func (s *resolver) reportUnusedProducerSettings() {
+	for _, v := range s.settingsOnlyProducers {
+		if !v.val.name.valid {
 			continue
 		}
-		s.problem(v.node.at, "producer %s has no topic and no rate, as only those have with which a group forwards or a service publishes; add both, or forward: TOPIC to a group or publishes: TOPIC to a service of this name",
-			v.is.name.is)
+		s.errorf(v.node.pos, "producer %s has no topic and no rate, as only those have with which a group forwards or a service publishes; add both, or forward: TOPIC to a group or publishes: TOPIC to a service of this name",
+			v.val.name.val)
 	}
 }
 
-// forwardLoops refuses groups that forward records round in a circle.
-func (s *resolver) forwardLoops() {
-	readers := make(map[int][]int) // groups that forward, by topic that they read
+// checkForwardingCycles reports groups that forward records in a cycle.
+func (s *resolver) checkForwardingCycles() {
+	forwarders := make(map[int][]int) // forwarding groups by the topic that they consume
 	for g := range s.spec.Groups {
 		if s.spec.Groups[g].Forward == nil {
 			continue
 		}
 		for _, t := range s.spec.Groups[g].Topics {
-			readers[t] = append(readers[t], g)
+			forwarders[t] = append(forwarders[t], g)
 		}
 	}
-	l := loops{groups: s.spec.Groups, readers: readers, state: make([]visit, len(s.spec.Groups))}
+	l := forwardCycleFinder{groups: s.spec.Groups, forwardersByTopic: forwarders, state: make([]visitState, len(s.spec.Groups))}
 	for g := range s.spec.Groups {
-		if circle := l.from(g); circle != nil {
-			s.problem(s.file.consumers.is[circle[0]].is.forward.is.topic.node.at, "forward: records would go round for ever, through %s; let one of them forward elsewhere", strings.Join(l.names(circle), ", "))
+		if cycle := l.findCycle(g); cycle != nil {
+			s.errorf(s.file.consumers.val[cycle[0]].val.forward.val.topic.node.pos, "forward: records would go round for ever, through %s; let one of them forward elsewhere", strings.Join(l.groupNames(cycle), ", "))
 			return
 		}
 	}
 }
 
-// A visit is how far a search for circles has come with a group.
-type visit uint8
+// A visitState is the state of a group in the depth-first search for cycles.
+type visitState uint8
 
 const (
-	unvisited visit = iota
-	underWay
+	unvisited visitState = iota
+	visiting
 	visited
 )
 
-// loops searches the groups for a circle, depth first.
-type loops struct {
-	groups  []scenario.Group
-	readers map[int][]int
-	state   []visit
-	path    []int
+// A forwardCycleFinder searches the forwarding groups for a cycle, depth first.
+type forwardCycleFinder struct {
+	groups            []scenario.Group
+	forwardersByTopic map[int][]int
+	state             []visitState
+	path              []int
 }
 
-// from is a circle that records get into which group g forwards, or nil.
-func (l *loops) from(g int) []int {
+// findCycle returns the groups of a cycle that is reachable from group g, or nil.
+func (l *forwardCycleFinder) findCycle(g int) []int {
 	switch l.state[g] {
 	case visited:
 		return nil
-	case underWay:
+	case visiting:
 		return l.path[slices.Index(l.path, g):]
 	case unvisited:
 	}
-	l.state[g] = underWay
+	l.state[g] = visiting
 	l.path = append(l.path, g)
 	if to := l.groups[g].Forward; to != nil {
-		for _, next := range l.readers[*to] {
-			if circle := l.from(next); circle != nil {
-				return circle
+		for _, next := range l.forwardersByTopic[*to] {
+			if cycle := l.findCycle(next); cycle != nil {
+				return cycle
 			}
 		}
 	}
@@ -144,7 +147,7 @@ func (l *loops) from(g int) []int {
 	return nil
 }
 
-func (l *loops) names(groups []int) []string {
+func (l *forwardCycleFinder) groupNames(groups []int) []string {
 	names := make([]string, len(groups))
 	for i, g := range groups {
 		names[i] = l.groups[g].Name

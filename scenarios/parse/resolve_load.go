@@ -5,9 +5,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// meanRecord is the average size of a producer's records; 0 where it has none that can be
-// read.
-func meanRecord(producer *node) unit.Bytes {
+// peekMeanRecordSize returns the mean record_size in a producer's node, or 0 if it is missing or
+// invalid.
+func peekMeanRecordSize(producer *node) unit.Bytes {
 	size := producer.get("record_size")
 	if size != nil && size.kind == mapNode {
 		size = size.get("mean")

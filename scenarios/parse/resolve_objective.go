@@ -12,34 +12,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func (s *resolver) objectives() {
-	s.spec.Objectives = s.objectivesOf(&s.file.objectives, "objective")
-	s.spec.Expect = s.objectivesOf(&s.file.expect, "expect")
+func (s *resolver) resolveObjectives() {
+	s.spec.Objectives = s.parseObjectiveList(&s.file.objectives, "objective")
+	s.spec.Expectations = s.parseObjectiveList(&s.file.expect, "expect")
 }
 
-// objectivesOf reads a list of them; key is what messages begin with.
-func (s *resolver) objectivesOf(list *value[[]value[string]], key string) (read []scenario.Objective) {
-	for i := range list.is {
-		v := &list.is[i]
-		if !v.known {
+// parseObjectiveList parses a list of objectives. Error messages start with key.
+func (s *resolver) parseObjectiveList(list *yamlValue[[]yamlValue[string]], key string) (objectives []scenario.Objective) {
+	for i := range list.val {
+		v := &list.val[i]
+		if !v.valid {
 			continue
 		}
-		objective, err := s.objective(v.is)
+		objective, err := s.parseObjective(v.val)
 		if err != nil {
-			s.problem(v.node.at, "%s: %v", key, err)
+			s.errorf(v.node.pos, "%s: %v", key, err)
 			continue
 		}
-		read = append(read, objective)
+		objectives = append(objectives, objective)
 	}
-	return read
+	return objectives
 }
 
-// Op texts, longest first, so that <= is not read as <.
-func ops() []word[scenario.Op] {
-	return enumWords(scenario.OpLessEqual, scenario.OpGreaterEqual, scenario.OpEqual, scenario.OpNotEqual, scenario.OpLess, scenario.OpGreater)
+// comparisonOperators returns the operators, longest first, so that <= is not parsed as <.
+func comparisonOperators() []enumChoice[scenario.Op] {
+	return enumChoices(scenario.OpLessEqual, scenario.OpGreaterEqual, scenario.OpEqual, scenario.OpNotEqual, scenario.OpLess, scenario.OpGreater)
 }
 
-// cutOp cuts text at its first comparison outside braces.
+// cutOp splits text at its first comparison operator outside braces.
 func cutOp(text string) (left string, op scenario.Op, right string, err error) {
 	braces := 0
 	for i := range len(text) {
@@ -52,9 +52,9 @@ func cutOp(text string) (left string, op scenario.Op, right string, err error) {
 		if braces > 0 {
 			continue
 		}
-		for _, w := range ops() {
+		for _, w := range comparisonOperators() {
 			if strings.HasPrefix(text[i:], w.text) {
-				return strings.TrimSpace(text[:i]), w.is, strings.TrimSpace(text[i+len(w.text):]), nil
+				return strings.TrimSpace(text[:i]), w.val, strings.TrimSpace(text[i+len(w.text):]), nil
 			}
 		}
 	}
@@ -64,31 +64,31 @@ func cutOp(text string) (left string, op scenario.Op, right string, err error) {
 	return text, 0, "", fmt.Errorf("%s has no comparison; write one of <, <=, >, >=, ==, !=, as in durability.acked.nines >= 5", quantity.Quote(text))
 }
 
-// objective reads one of these:
+// parseObjective parses an objective in one of these forms:
 //
 //	metric op value
-//	aggregate(metric) op value      aggregate: mean, min, max, median, p99, p99.9
-//	P(metric op value) op value     the share of replications
-//	alert(rule) < time              or == none
+//	aggregate(metric) op value     aggregate: mean, min, max, median, p99, p99.9
+//	P(metric op value) op value    the fraction of replications
+//	alert(rule) < time             or == none
 //
-// where metric is a name, or a name with labels as in lag.records{group=g}.
-func (s *resolver) objective(text string) (scenario.Objective, error) {
+// A metric is a name with optional labels, as in lag.records{group=g}.
+func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	o := scenario.Objective{Expression: text}
-	if err := metricFirst(text); err != nil {
+	if err := checkMetricComesFirst(text); err != nil {
 		return o, err
 	}
-	function, inner, rest, called, err := cutCall(text)
+	function, inner, rest, isCall, err := cutCall(text)
 	if err != nil {
 		return o, err
 	}
-	if called && function == "alert" {
-		return alertObjective(o, inner, rest)
+	if isCall && function == "alert" {
+		return parseAlertObjective(o, inner, rest)
 	}
-	if called && function == "P" {
-		return s.probability(o, inner, rest)
+	if isCall && function == "P" {
+		return s.parseProbabilityObjective(o, inner, rest)
 	}
 	left, op, right, err := cutOp(text)
-	if called {
+	if isCall {
 		left, op, right, err = cutOp(rest)
 		if m, insideOp, value, inside := cutOp(inner); inside == nil && err != nil {
 			return o, fmt.Errorf("the comparison stands behind the parenthesis; write %s(%s) %v %s", function, m, insideOp, value)
@@ -101,25 +101,26 @@ func (s *resolver) objective(text string) (scenario.Objective, error) {
 	if err != nil {
 		return o, err
 	}
-	if called {
-		if o.Aggregate, o.Quantile, err = aggregate(function); err != nil {
+	if isCall {
+		if o.Aggregate, o.Quantile, err = parseAggregate(function); err != nil {
 			return o, err
 		}
 	}
-	m, err := s.metricReference(left)
+	m, err := s.parseMetricRef(left)
 	if err != nil {
 		return o, err
 	}
 	o.Metric, o.Op = m.text, op
-	if err := fits(m.metric, o.Aggregate); err != nil {
+	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
 		return o, err
 	}
 	o.Value, err = parseMetricValue(m.metric, right)
 	return o, err
 }
 
-// metricFirst refuses a comparison that begins with the value, and turns it round.
-func metricFirst(text string) error {
+// checkMetricComesFirst returns an error if a comparison starts with the value. The error suggests
+// the reversed comparison.
+func checkMetricComesFirst(text string) error {
 	value, op, metric, err := cutOp(text)
 	if number, _ := quantity.CutNumber(value); err != nil || number == "" || metric == "" {
 		return nil //nolint:nilerr // what else is wrong is said where it is read
@@ -138,8 +139,8 @@ func metricFirst(text string) error {
 	return fmt.Errorf("write the metric first: %s %v %s", metric, op, value)
 }
 
-// cutCall takes function(inner) rest apart.
-func cutCall(text string) (function, inner, rest string, called bool, err error) {
+// cutCall splits text of the form "function(inner) rest" into its parts.
+func cutCall(text string) (function, inner, rest string, isCall bool, err error) {
 	open := strings.IndexByte(text, '(')
 	if open < 0 {
 		return "", "", "", false, nil
@@ -156,7 +157,7 @@ func cutCall(text string) (function, inner, rest string, called bool, err error)
 	return function, inner, strings.TrimSpace(text[end+1:]), true, nil
 }
 
-func (s *resolver) probability(o scenario.Objective, inner, rest string) (scenario.Objective, error) {
+func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest string) (scenario.Objective, error) {
 	o.Aggregate = scenario.AggregateProbability
 	name, innerOp, innerValue, err := cutOp(inner)
 	if err != nil {
@@ -166,12 +167,12 @@ func (s *resolver) probability(o scenario.Objective, inner, rest string) (scenar
 	if err != nil || left != "" {
 		return o, fmt.Errorf("P(...) is compared with a probability, as in P(%s) <= 1e-6", inner)
 	}
-	m, err := s.metricReference(name)
+	m, err := s.parseMetricRef(name)
 	if err != nil {
 		return o, err
 	}
 	o.Metric, o.Op, o.InnerOp = m.text, op, innerOp
-	if err := fits(m.metric, o.Aggregate); err != nil {
+	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
 		return o, err
 	}
 	if o.InnerValue, err = parseMetricValue(m.metric, innerValue); err != nil {
@@ -184,8 +185,8 @@ func (s *resolver) probability(o scenario.Objective, inner, rest string) (scenar
 	return o, nil
 }
 
-// aggregate reads the name of an aggregate.
-func aggregate(name string) (scenario.Aggregate, float64, error) {
+// parseAggregate parses the name of an aggregate, and returns its quantile if it is a percentile.
+func parseAggregate(name string) (scenario.Aggregate, float64, error) {
 	switch name {
 	case "mean":
 		return scenario.AggregateMean, 0, nil
@@ -208,9 +209,9 @@ func aggregate(name string) (scenario.Aggregate, float64, error) {
 	return 0, 0, fmt.Errorf("there is no aggregate %s; write mean, min, max, median, a percentile such as p99, or P(...)", quantity.Quote(name))
 }
 
-// fits reports why a metric cannot have an aggregate.
-func fits(m scenario.Metric, a scenario.Aggregate) error {
-	if m.Kind != scenario.DistributionKind {
+// checkAggregate returns an error if the aggregate cannot be applied to the metric.
+func checkAggregate(m scenario.Metric, a scenario.Aggregate) error {
+	if m.Kind != scenario.DistributionMetric {
 		return nil
 	}
 	switch a {
@@ -223,7 +224,7 @@ func fits(m scenario.Metric, a scenario.Aggregate) error {
 	return nil
 }
 
-// parseMetricValue reads a value that the metric is compared with, in base units.
+// parseMetricValue parses the value that a metric is compared with, and returns it in base units.
 func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	if text == "" {
 		return 0, fmt.Errorf("%s is compared with nothing; write %s", m.Name, exampleMetricValue(m))
@@ -233,8 +234,8 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	digits := strings.TrimSpace(strings.TrimPrefix(text, "-"))
 	switch m.Unit {
 	case "s":
-		d, wrong := quantity.DecodeDuration(text)
-		v, err = d.Seconds(), wrong
+		d, parseErr := quantity.DecodeDuration(text)
+		v, err = d.Seconds(), parseErr
 	case "bytes/s":
 		v, err = quantity.DecodeByteRate(text)
 	case "ratio":
@@ -242,8 +243,8 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 			return 0, fmt.Errorf("%s is compared with %s, but is never above 1; write a value such as %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
 		}
 	case "member-seconds", "node-seconds":
-		d, wrong := quantity.DecodeDuration(text)
-		v, err = d.Seconds(), wrong
+		d, parseErr := quantity.DecodeDuration(text)
+		v, err = d.Seconds(), parseErr
 	default:
 		number := text
 		if m.Unit != "" {
@@ -257,24 +258,25 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	case err != nil && digits != text:
 		return 0, fmt.Errorf("%s is compared with %s, but is never negative; write a value such as %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
 	case err != nil:
-		return 0, fmt.Errorf("%s is compared with a value that %w", m.Name, shownError{text, err, m})
+		return 0, fmt.Errorf("%s is compared with a value that %w", m.Name, metricValueError{text, err, m})
 	}
 	return v, nil
 }
 
-// shownError names the text that a parser complained about.
-type shownError struct {
+// metricValueError is a parse error that quotes the invalid text and suggests a valid value for the
+// metric.
+type metricValueError struct {
 	text   string
 	err    error
 	metric scenario.Metric
 }
 
-func (e shownError) Error() string {
+func (e metricValueError) Error() string {
 	message, _, _ := strings.Cut(e.err.Error(), ";")
 	return fmt.Sprintf("%s: %s; write %s", message, quantity.Quote(e.text), exampleMetricValue(e.metric))
 }
 
-// exampleMetricValue is a value as an objective writes it.
+// exampleMetricValue describes a valid value of the metric, for error messages.
 func exampleMetricValue(m scenario.Metric) string {
 	switch m.Unit {
 	case "s":
@@ -294,11 +296,12 @@ func exampleMetricValue(m scenario.Metric) string {
 // A metricRef is a metric with its labels.
 type metricRef struct {
 	metric scenario.Metric
-	text   string // canonical: without spaces, labels in the catalogue's order
+	text   string // canonical form: no spaces, labels in catalog order
 }
 
-// metricReference reads a metric's name and labels, and looks up what they name.
-func (s *resolver) metricReference(text string) (metricRef, error) {
+// parseMetricRef parses a metric name with optional labels, and checks that the label values exist
+// in the scenario.
+func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 	name, labels, braced := strings.Cut(text, "{")
 	name = strings.TrimSpace(name)
 	m, ok := scenario.MetricByName(name)
@@ -313,7 +316,7 @@ func (s *resolver) metricReference(text string) (metricRef, error) {
 		if metric, column, spaced := strings.Cut(name, " "); spaced && slices.Contains(names, metric) {
 			return metricRef{}, fmt.Errorf("%s is a metric and a column; write %s(%s)", quantity.Quote(name), strings.TrimSpace(column), metric)
 		}
-		return metricRef{}, fmt.Errorf("there is no metric %s; %s", quantity.Quote(name), nearestMetrics(name, names))
+		return metricRef{}, fmt.Errorf("there is no metric %s; %s", quantity.Quote(name), suggestMetrics(name, names))
 	}
 	ref := metricRef{metric: m, text: m.Name}
 	if !braced {
@@ -323,29 +326,30 @@ func (s *resolver) metricReference(text string) (metricRef, error) {
 	if !closed {
 		return ref, fmt.Errorf("a brace is not closed; write %s{%s=NAME}", m.Name, m.Labels[0])
 	}
-	return s.labels(ref, labels)
+	return s.parseMetricLabels(ref, labels)
 }
 
-// nearestMetrics lists what somebody may have meant.
-func nearestMetrics(name string, names []string) string {
-	if hint := nearTo(name, names); hint != "" {
+// suggestMetrics returns a hint with the metrics that an unknown name most likely refers to.
+func suggestMetrics(name string, names []string) string {
+	if hint := closeMatchHint(name, names); hint != "" {
 		return hint
 	}
-	// A part of a name, such as latency, is nearer than letters that happen to agree.
-	var holding []string
+	// Matching a whole component of a name, such as latency, is a better hint than a small edit
+	// distance.
+	var containing []string
 	for _, n := range names {
 		if slices.Contains(strings.Split(n, "."), name) {
-			holding = append(holding, n)
+			containing = append(containing, n)
 		}
 	}
-	if len(holding) > 0 {
-		return "did you mean one of " + strings.Join(holding, ", ") + "?"
+	if len(containing) > 0 {
+		return "did you mean one of " + strings.Join(containing, ", ") + "?"
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return diag.EditDistance(name, a) - diag.EditDistance(name, b) })
 	return "the nearest are " + strings.Join(names[:3], ", ") + "; `kafkasim metrics` lists all"
 }
 
-func (s *resolver) labels(ref metricRef, text string) (metricRef, error) {
+func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, error) {
 	values := make(map[string]string)
 	for pair := range strings.SplitSeq(text, ",") {
 		label, name, ok := strings.Cut(pair, "=")
@@ -358,11 +362,11 @@ func (s *resolver) labels(ref metricRef, text string) (metricRef, error) {
 		case values[label] != "":
 			return ref, fmt.Errorf("the label %s is given twice; keep one", label)
 		}
-		if !s.labelled(label, name) && s.noNames[name] {
-			return ref, errFollows
+		if !s.hasLabelValue(label, name) && s.invalidNames[name] {
+			return ref, errAlreadyReported
 		}
-		if !s.labelled(label, name) {
-			return ref, fmt.Errorf("there is no %s %s; %s", label, quantity.Quote(name), s.near(name, s.labelValues(label), label+"s"))
+		if !s.hasLabelValue(label, name) {
+			return ref, fmt.Errorf("there is no %s %s; %s", label, quantity.Quote(name), s.suggestName(name, s.labelValues(label), label+"s"))
 		}
 		values[label] = name
 	}
@@ -372,31 +376,32 @@ func (s *resolver) labels(ref metricRef, text string) (metricRef, error) {
 			parts = append(parts, label+"="+v)
 		}
 	}
-	if own := slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return strings.HasPrefix(p, "cluster=") }); len(own) > 1 {
-		return ref, fmt.Errorf("%s is kept by one label at a time, beside cluster; keep one of %s", ref.metric.Name, strings.Join(own, " and "))
+	if nonCluster := slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return strings.HasPrefix(p, "cluster=") }); len(nonCluster) > 1 {
+		return ref, fmt.Errorf("%s is kept by one label at a time, beside cluster; keep one of %s", ref.metric.Name, strings.Join(nonCluster, " and "))
 	}
 	ref.text = ref.metric.Name + "{" + strings.Join(parts, ",") + "}"
 	return ref, nil
 }
 
-// labelled reports whether the scenario has what a label names.
-func (s *resolver) labelled(label, name string) bool {
+// hasLabelValue reports whether the scenario contains the topic, group or other entity that a label
+// value names.
+func (s *resolver) hasLabelValue(label, name string) bool {
 	found := false
 	switch label {
 	case "cluster":
 		found = slices.Contains(s.clusterNames(), name)
 	case "topic":
-		found = len(s.topicsNamed[name]) > 0
+		found = len(s.topicsByName[name]) > 0
 	case "producer":
-		_, found = s.producersNamed[name]
+		_, found = s.producersByName[name]
 	case "group":
-		_, found = s.groupsNamed[name]
+		_, found = s.groupsByName[name]
 	case "service":
-		_, found = s.servicesNamed[name]
+		_, found = s.servicesByName[name]
 	case "caller":
-		found = slices.ContainsFunc(s.spec.Requests, func(q scenario.Requests) bool { return q.Name == name })
+		found = slices.ContainsFunc(s.spec.Requests, func(q scenario.RequestSource) bool { return q.Name == name })
 	case "resource":
-		found = slices.Contains(resources(), name)
+		found = slices.Contains(resourceLabelValues(), name)
 	case "broker":
 		id, err := strconv.Atoi(name)
 		found = err == nil && id >= 1 && slices.ContainsFunc(s.spec.Clusters, func(c scenario.Cluster) bool { return id <= len(c.Brokers) })
@@ -404,31 +409,31 @@ func (s *resolver) labelled(label, name string) bool {
 	return found
 }
 
-// labelValues are names that a label may have in this scenario, for a message.
+// labelValues returns valid values of a label in this scenario, for error messages.
 func (s *resolver) labelValues(label string) []string {
 	switch label {
 	case "cluster":
 		return s.clusterNames()
 	case "topic":
-		return firstNames(s.spec.Topics, func(t *scenario.Topic) string { return t.Name })
+		return candidateNames(s.spec.Topics, func(t *scenario.Topic) string { return t.Name })
 	case "producer":
-		return firstNames(s.spec.Producers, producerName)
+		return candidateNames(s.spec.Producers, producerName)
 	case "group":
-		return firstNames(s.spec.Groups, groupName)
+		return candidateNames(s.spec.Groups, groupName)
 	case "service":
-		return firstNames(s.spec.Services, serviceName)
+		return candidateNames(s.spec.Services, serviceName)
 	case "caller":
-		return firstNames(s.spec.Requests, func(q *scenario.Requests) string { return q.Name })
+		return candidateNames(s.spec.Requests, func(q *scenario.RequestSource) string { return q.Name })
 	case "resource":
-		return resources()
+		return resourceLabelValues()
 	case "broker":
-		return firstNames(s.spec.Clusters[0].Brokers, func(b *scenario.Broker) string { return strconv.Itoa(b.ID) })
+		return candidateNames(s.spec.Clusters[0].Brokers, func(b *scenario.Broker) string { return strconv.Itoa(b.ID) })
 	}
 	return nil
 }
 
-// alertObjective reads alert(NAME) < TIME, or alert(NAME) == none.
-func alertObjective(o scenario.Objective, inner, rest string) (scenario.Objective, error) {
+// parseAlertObjective parses alert(NAME) < TIME or alert(NAME) == none.
+func parseAlertObjective(o scenario.Objective, inner, rest string) (scenario.Objective, error) {
 	name, labels, braced := strings.Cut(inner, "{")
 	a := &scenario.AlertObjective{Rule: strings.Trim(name, ` "'`)}
 	if a.Rule == "" {
@@ -436,8 +441,8 @@ func alertObjective(o scenario.Objective, inner, rest string) (scenario.Objectiv
 	}
 	if braced {
 		for pair := range strings.SplitSeq(strings.TrimSuffix(labels, "}"), ",") {
-			label, value, is := strings.Cut(pair, "=")
-			if !is || strings.HasPrefix(value, "~") || strings.HasSuffix(label, "!") {
+			label, value, ok := strings.Cut(pair, "=")
+			if !ok || strings.HasPrefix(value, "~") || strings.HasSuffix(label, "!") {
 				return o, fmt.Errorf("%s is not a label; write it as in alert(%s{consumergroup=billing})", quantity.Quote(strings.TrimSpace(pair)), a.Rule)
 			}
 			a.Labels = append(a.Labels, scenario.Label{Name: strings.TrimSpace(label), Value: strings.Trim(value, ` "'`)})
@@ -457,5 +462,5 @@ func alertObjective(o scenario.Objective, inner, rest string) (scenario.Objectiv
 	return o, fmt.Errorf("an alert fires in time or never; write %[1]s < 5 min, or %[1]s == none", o.Metric)
 }
 
-// resources are the values of the label resource.
-func resources() []string { return []string{"cpu", "network", "disk"} }
+// resourceLabelValues returns the valid values of the resource label.
+func resourceLabelValues() []string { return []string{"cpu", "network", "disk"} }

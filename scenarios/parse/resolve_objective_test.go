@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestObjectives(t *testing.T) {
+func TestParsesObjectives(t *testing.T) {
 	t.Parallel()
 	cases := map[string]scenario.Objective{
 		"durability.acked.nines >= 5":    {Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: 5},
@@ -31,17 +31,18 @@ func TestObjectives(t *testing.T) {
 		"records.generated{topic=t} > 1e6":   {Metric: "records.generated{topic=t}", Op: scenario.OpGreater, Value: 1e6},
 		"records.acked{producer=p} >= 10000": {Metric: "records.acked{producer=p}", Op: scenario.OpGreaterEqual, Value: 1e4},
 	}
-	s := objectiveResolver(t)
+	s := newObjectiveResolver(t)
 	for text, want := range cases {
 		want.Expression = text
-		if got, err := s.objective(text); err != nil || got != want {
+		if got, err := s.parseObjective(text); err != nil || got != want {
 			t.Errorf("%s\n got %+v, %v\nwant %+v", text, got, err, want)
 		}
 	}
 }
 
-// objectiveResolver knows a cluster, a topic, a producer and a group.
-func objectiveResolver(t *testing.T) *resolver {
+// newObjectiveResolver returns a resolver for a scenario with one cluster, topic, producer and
+// group.
+func newObjectiveResolver(t *testing.T) *resolver {
 	t.Helper()
 	spec := &scenario.Spec{
 		Clusters:  []scenario.Cluster{{Name: "main", Brokers: make([]scenario.Broker, 3)}},
@@ -50,14 +51,14 @@ func objectiveResolver(t *testing.T) *resolver {
 		Groups:    []scenario.Group{{Name: "g"}},
 	}
 	return &resolver{
-		reader: &reader{}, spec: spec, file: &fileScenario{},
-		topicsNamed: map[string][]int{"t": {0}}, producersNamed: map[string]int{"p": 0}, groupsNamed: map[string]int{"g": 0},
+		parser: &parser{}, spec: spec, file: &rawScenario{},
+		topicsByName: map[string][]int{"t": {0}}, producersByName: map[string]int{"p": 0}, groupsByName: map[string]int{"g": 0},
 	}
 }
 
-func TestObjectivesThatCannotBeJudged(t *testing.T) {
+func TestRejectsInvalidObjectives(t *testing.T) {
 	t.Parallel()
-	s := objectiveResolver(t)
+	s := newObjectiveResolver(t)
 	for text, want := range map[string]string{
 		"":                                     "no comparison",
 		"lag.tme < 5 s":                        "did you mean lag.time?",
@@ -82,13 +83,13 @@ func TestObjectivesThatCannotBeJudged(t *testing.T) {
 		"P(records.acked > 0)":                 "compared with a probability",
 		"< 5":                                  "there is no metric",
 	} {
-		if got, err := s.objective(text); err == nil || !strings.Contains(err.Error(), want) {
+		if got, err := s.parseObjective(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n got %+v, %v\nwant an error with %q", text, got, err, want)
 		}
 	}
 }
 
-func TestMetricCatalogue(t *testing.T) {
+func TestMetricCatalogIsCompleteAndStable(t *testing.T) {
 	t.Parallel()
 	seen := make(map[string]bool)
 	for _, m := range scenario.Metrics() {
@@ -96,14 +97,14 @@ func TestMetricCatalogue(t *testing.T) {
 			t.Errorf("%s is there twice", m.Name)
 		}
 		seen[m.Name] = true
-		if m.Kind.String() == "unknown" || m.Weight == 0 || m.Meaning == "" || len(m.Labels) == 0 {
+		if m.Kind.String() == "unknown" || m.Role == 0 || m.Description == "" || len(m.Labels) == 0 {
 			t.Errorf("%s is incomplete: %+v", m.Name, m)
 		}
 		if _, err := parseMetricValue(m, "0"); err != nil {
 			t.Errorf("%s cannot be compared with 0: %v", m.Name, err)
 		}
 	}
-	// What users' scripts know stays.
+	// Users' scripts depend on these metric names, so they must not be removed.
 	for name := range strings.FieldsSeq(`records.generated records.acked records.delivered records.lost.acked records.lost.buffer
 		records.lost.expired records.lost.unconfirmed records.lost.client_crash records.lost.retention records.lost.skipped
 		records.in_flight_at_end records.truncated records.phantom records.duplicated.produced records.duplicated.consumed
@@ -118,17 +119,16 @@ func TestMetricCatalogue(t *testing.T) {
 	}
 }
 
-// The defaults in the tables of autoscalers are written as a file would have
-// them, so each must be readable.
-func TestAutoscalerDefaultsAreReadable(t *testing.T) {
+// The autoscaler tables hold their defaults as scenario text, so each default must parse.
+func TestAutoscalerDefaultsParse(t *testing.T) {
 	t.Parallel()
 	for _, kind := range autoscale.Kinds() {
 		for _, k := range kind.Keys {
-			if k.Standard == "" {
+			if k.Default == "" {
 				continue
 			}
-			if _, err := parseKey(&k, k.Standard, "lag"); err != nil {
-				t.Errorf("%s: %s: %q %v", kind.Name, k.Name, k.Standard, err)
+			if _, err := parseAutoscalerParam(&k, k.Default, "lag"); err != nil {
+				t.Errorf("%s: %s: %q %v", kind.Name, k.Name, k.Default, err)
 			}
 		}
 	}

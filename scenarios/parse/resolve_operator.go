@@ -5,41 +5,41 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// operators gives clusters theirs.
-func (s *resolver) operators() {
+// resolveOperators resolves the operator of each cluster that has one.
+func (s *resolver) resolveOperators() {
 	for i := range s.spec.Clusters {
-		v := s.fileOfCluster(i)
-		if v == nil || !v.is.operator.known {
+		v := s.rawClusterAt(i)
+		if v == nil || !v.val.operator.valid {
 			continue
 		}
-		f, copies := &v.is.operator.is, 2
+		f, maxReplicationFactor := &v.val.operator.val, 2
 		for t := range s.spec.Topics {
 			if s.spec.Topics[t].Cluster == i {
-				copies = max(copies, s.spec.Topics[t].ReplicationFactor)
+				maxReplicationFactor = max(maxReplicationFactor, s.spec.Topics[t].ReplicationFactor)
 			}
 		}
-		if f.throttle.given() && !f.replaceAfter.given() {
-			s.problem(f.throttle.node.at, "throttle is for the brokers that an operator replaces; add replace_after: 10 min, say, or remove it")
+		if f.throttle.isSet() && !f.replaceAfter.isSet() {
+			s.errorf(f.throttle.node.pos, "throttle is for the brokers that an operator replaces; add replace_after: 10 min, say, or remove it")
 		}
-		strimzi, mostBroken := f.strimzi.is, copies-1
-		if strimzi && !f.replaceAfter.given() {
-			mostBroken = maxBrokers // Strimzi looks only at the partitions of the broker that it restarts
+		strimzi, maxDown := f.strimzi.val, maxReplicationFactor-1
+		if strimzi && !f.replaceAfter.isSet() {
+			maxDown = maxBrokers // Strimzi checks only the partitions of the broker that it restarts
 		}
 		s.spec.Clusters[i].Operator = &operator.Config{
-			InSync: !f.paused.known && !strimzi, Strimzi: strimzi, Pause: f.paused.is.pause.is,
-			ReplaceAfter: f.replaceAfter.or(scenario.Forever), Throttle: f.throttle.or(scenario.Unthrottled),
-			LeadersBack: f.leadersBack.or(!strimzi), MostBroken: f.mostBroken.or(mostBroken),
+			InSync: !f.restartPause.valid && !strimzi, Strimzi: strimzi, Pause: f.restartPause.val.pause.val,
+			ReplaceAfter: f.replaceAfter.orDefault(scenario.Forever), Throttle: f.throttle.orDefault(scenario.Unthrottled),
+			LeadersBack: f.restoresLeaders.orDefault(!strimzi), MostBroken: f.maxBrokersDown.orDefault(maxDown),
 		}
 	}
 }
 
-// fileOfCluster is a cluster as it is written; nil: the file has none.
-func (s *resolver) fileOfCluster(i int) *value[fileCluster] {
+// rawClusterAt returns cluster i as written in the file, or nil if the file does not define it.
+func (s *resolver) rawClusterAt(i int) *yamlValue[rawCluster] {
 	switch {
-	case s.file.cluster.given():
+	case s.file.cluster.isSet():
 		return &s.file.cluster
-	case i < len(s.file.clusters.is):
-		return &s.file.clusters.is[i].of
+	case i < len(s.file.clusters.val):
+		return &s.file.clusters.val[i].value
 	}
 	return nil
 }

@@ -9,63 +9,64 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// users reads the quotas of each.
-func (s *resolver) users() {
-	names := make([]*value[string], len(s.file.users.is))
-	s.quotas = make(map[string]scenario.Quota, len(names))
-	for i := range s.file.users.is {
-		v := &s.file.users.is[i]
-		f := &v.is
-		if names[i] = &f.name; v.known && !f.name.given() {
-			s.problem(v.node.at, "name is missing in a user; add it, or from: with a file of KafkaUsers")
+// resolveUsers decodes the quotas of each user.
+func (s *resolver) resolveUsers() {
+	names := make([]*yamlValue[string], len(s.file.users.val))
+	s.userQuotas = make(map[string]scenario.Quota, len(names))
+	for i := range s.file.users.val {
+		v := &s.file.users.val[i]
+		f := &v.val
+		if names[i] = &f.name; v.valid && !f.name.isSet() {
+			s.errorf(v.node.pos, "name is missing in a user; add it, or from: with a file of KafkaUsers")
 		}
-		q := scenario.Quota{Of: "user " + f.name.is}
+		q := scenario.Quota{Of: "user " + f.name.val}
 		rules := kafkaconfig.QuotaRules(&q)
-		for _, x := range f.config.is {
+		for _, x := range f.config.val {
 			if rule, known := kafkaconfig.FindRule(rules, x.Name); !known {
-				s.adopt(f.config.node, []scenario.Problem{kafkaconfig.NameProblem(x, "%s", kafkaconfig.UnknownKeyMessage("quota "+quantity.Quote(x.Name), x.Name, []string{rules[0].Name, rules[1].Name, rules[2].Name}))})
+				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.NameProblem(x, "%s", kafkaconfig.UnknownKeyMessage("quota "+quantity.Quote(x.Name), x.Name, []string{rules[0].Name, rules[1].Name, rules[2].Name}))})
 			} else if err := rule.Set(strings.TrimSpace(x.Value)); err != nil {
-				s.adopt(f.config.node, []scenario.Problem{kafkaconfig.ValueProblem(x, "%s: %v", x.Name, err)})
+				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.ValueProblem(x, "%s: %v", x.Name, err)})
 			}
 		}
-		if f.name.known {
-			s.quotas[f.name.is], s.userNames = q, append(s.userNames, f.name.is)
+		if f.name.valid {
+			s.userQuotas[f.name.val], s.userNames = q, append(s.userNames, f.name.val)
 		}
 	}
-	s.uniqueNames("user", names)
+	s.checkUniqueNames("user", names)
 }
 
-// quota says whose the limits are that a client has, or gives it those of its user.
-func (s *resolver) quota(q *scenario.Quota, own string, user *value[string]) {
+// resolveQuota marks the quota from a client's own config as belonging to that client, or else
+// copies the quota of the client's user.
+func (s *resolver) resolveQuota(q *scenario.Quota, client string, user *yamlValue[string]) {
 	if *q != (scenario.Quota{}) {
-		q.Of = own
+		q.Of = client
 	}
-	shared, known := s.quotas[user.is]
+	shared, known := s.userQuotas[user.val]
 	switch {
-	case !user.known || s.noNames[user.is]:
+	case !user.valid || s.invalidNames[user.val]:
 	case !known && len(s.userNames) == 0:
-		s.problem(user.node.at, "user: there are no users; add users: [{name: %s, config: {producer_byte_rate: 10 MB/s}}], or users: [{from: FILE}] with KafkaUsers", user.is)
+		s.errorf(user.node.pos, "user: there are no users; add users: [{name: %s, config: {producer_byte_rate: 10 MB/s}}], or users: [{from: FILE}] with KafkaUsers", user.val)
 	case !known:
-		s.problem(user.node.at, "user: %s does not exist; %s", quantity.QuoteName(user.is), s.near(user.is, s.userNames[:min(len(s.userNames), maxCompared)], "users"))
-	case !shared.Writes() && !shared.Reads():
+		s.errorf(user.node.pos, "user: %s does not exist; %s", quantity.QuoteName(user.val), s.suggestName(user.val, s.userNames[:min(len(s.userNames), maxSuggestionCandidates)], "users"))
+	case !shared.LimitsProducers() && !shared.LimitsConsumers():
 	case q.Of != "":
-		s.problem(user.node.at, "user: %s has quotas, and so has the config of %s; keep them in one place", user.is, own)
+		s.errorf(user.node.pos, "user: %s has quotas, and so has the config of %s; keep them in one place", user.val, client)
 	default:
 		*q = shared
 	}
 }
 
-// quotaUnsupported notes what does not go with the quota of a producer.
-func (s *resolver) quotaUnsupported(p *scenario.Producer, at *node) {
-	if !p.Config.Quota.Writes() || len(p.Writes()) == 0 || p.Topic >= len(s.spec.Topics) {
+// checkQuotaSupport records the features that cannot be combined with a producer quota.
+func (s *resolver) checkQuotaSupport(p *scenario.Producer, n *node) {
+	if !p.Config.Quota.LimitsProducers() || len(p.TopicIndexes()) == 0 || p.Topic >= len(s.spec.Topics) {
 		return
 	}
-	if p.Arrivals == scenario.Published {
-		s.onlyBatch(at, "a quota for the producer of a service")
+	if p.Arrivals == scenario.PerServiceCall {
+		s.requireBatchModel(n, "a quota for the producer of a service")
 	}
 	cluster := s.spec.Topics[p.Topic].Cluster
 	evacuated := slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.Evacuation && f.Target.Cluster == cluster })
 	if evacuated || p.Standby != nil {
-		s.unsupported(at, "a quota for a producer that turns to another cluster; leave the quota out")
+		s.markUnsupported(n, "a quota for a producer that turns to another cluster; leave the quota out")
 	}
 }

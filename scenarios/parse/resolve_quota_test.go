@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const neighbours = `scenario: neighbours
+const multiTenantScenario = `scenario: neighbours
 duration: 1 min
 cluster: {brokers: 3}
 topics: [{name: a, partitions: 3, replication_factor: 3}, {name: b, partitions: 3, replication_factor: 3}, {name: c, partitions: 3, replication_factor: 3}]
@@ -23,7 +23,7 @@ consumers:
   - {group: h, topics: [b], members: 2, processing: {time: 1 ms}, nodes: {members: 8, start: 3 min, spare: 1}}
 `
 
-const kafkaUsers = `apiVersion: kafka.strimzi.io/v1beta2
+const kafkaUserManifests = `apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaUser
 metadata: {name: shop, labels: {strimzi.io/cluster: prod}}
 spec:
@@ -36,7 +36,7 @@ metadata: {name: admin, labels: {strimzi.io/cluster: prod}}
 spec: {authentication: {type: tls}}
 `
 
-func parseNeighbours(t *testing.T, sets ...string) (*scenario.Spec, []scenario.Problem) {
+func parseMultiTenant(t *testing.T, sets ...string) (*scenario.Spec, []scenario.Problem) {
 	t.Helper()
 	var overrides []scenario.Override
 	for _, text := range sets {
@@ -46,11 +46,11 @@ func parseNeighbours(t *testing.T, sets ...string) (*scenario.Spec, []scenario.P
 		}
 		overrides = append(overrides, o)
 	}
-	return Scenario("test.yaml", []byte(neighbours), Options{Overrides: overrides, ReadFile: ReadFiles([]scenario.File{{Name: "users.yaml", Text: kafkaUsers}})})
+	return Scenario("test.yaml", []byte(multiTenantScenario), Options{Overrides: overrides, ReadFile: ReadFiles([]scenario.File{{Name: "users.yaml", Text: kafkaUserManifests}})})
 }
 
-func TestQuotasOfUsersAndClients(t *testing.T) {
-	spec, problems := parseNeighbours(t, "users.shop.config.request_percentage=200")
+func TestResolvesUserAndClientQuotas(t *testing.T) {
+	spec, problems := parseMultiTenant(t, "users.shop.config.request_percentage=200")
 	if len(problems) > 0 || len(spec.Warnings) > 0 {
 		t.Fatal(problems, spec)
 	}
@@ -68,15 +68,15 @@ func TestQuotasOfUsersAndClients(t *testing.T) {
 	}
 }
 
-func TestGroupsShareNodesThatAreAlike(t *testing.T) {
+func TestGroupsWithEqualNodeSettingsSharePool(t *testing.T) {
 	for set, shares := range map[string]bool{"seed=1": true, "consumers.g.nodes.start=1 min": false, "consumers.g.nodes.pool=own": false} {
-		if spec, problems := parseNeighbours(t, set); len(problems) > 0 || spec.SharesNodes(0) != shares {
+		if spec, problems := parseMultiTenant(t, set); len(problems) > 0 || spec.SharesNodePool(0) != shares {
 			t.Errorf("with %s they do not share as they should (%v): %v", set, shares, problems)
 		}
 	}
 }
 
-func TestMistakesOfNeighbours(t *testing.T) {
+func TestReportsQuotaAndNodePoolMistakes(t *testing.T) {
 	for _, c := range []struct{ sets, want string }{
 		{"producers.p.user=shob", "user: shob does not exist; did you mean shop?"},
 		{"producers.q.user=shop", "user: shop has quotas, and so has the config of producer q"},
@@ -90,7 +90,7 @@ func TestMistakesOfNeighbours(t *testing.T) {
 		{"consumers.0={group: g, topics: [c], members: 2, processing: {time: 1 ms}}; faults=[{at: 1 s, kind: node_loss, target: node of g}]", "names a group without nodes"},
 		{"consumers.g.forward=a", "a day with a group that forwards what it reads and shares its nodes"},
 	} {
-		spec, problems := parseNeighbours(t, strings.Split(c.sets, "; ")...)
+		spec, problems := parseMultiTenant(t, strings.Split(c.sets, "; ")...)
 		if spec != nil {
 			problems = slices.Concat(spec.Warnings, spec.Unsupported)
 		}

@@ -9,23 +9,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// isRandom says whether a fault has a key that only random ones have.
-func (f *fileFault) isRandom() bool {
-	return f.process.given() || f.mtbf.given() || f.each.given() || f.shape.given() || f.median.given() || f.p99.given() || f.file.given()
+// isRandom reports whether the fault has a key that only random faults accept.
+func (f *rawFault) isRandom() bool {
+	return f.process.isSet() || f.mtbf.isSet() || f.failureUnit.isSet() || f.shape.isSet() || f.median.isSet() || f.p99.isSet() || f.file.isSet()
 }
 
-// loneFault checks that a fault with a time has no key of failures that come together.
-func (s *resolver) loneFault(at *node) {
+// rejectCorrelationKeys reports the keys for correlated failures in a fault that has a fixed time.
+func (s *resolver) rejectCorrelationKeys(n *node) {
 	for _, key := range []string{"together", "within", "emptied"} {
-		if given := at.get(key); given != nil {
-			s.problem(given.at, "%s goes with random faults only; write a fault for each broker", key)
+		if given := n.get(key); given != nil {
+			s.errorf(given.pos, "%s goes with random faults only; write a fault for each broker", key)
 		}
 	}
 }
 
-// processKeys are the keys of a random fault by its law, beside process.
-func processKeys(law scenario.FaultLaw) []string {
-	switch law {
+// randomFaultKeys returns the keys that a random fault with the given distribution requires, apart
+// from process.
+func randomFaultKeys(distribution scenario.FaultDistribution) []string {
+	switch distribution {
 	case scenario.WeibullFaults:
 		return []string{"mtbf", "shape", "each"}
 	case scenario.LognormalFaults:
@@ -37,10 +38,10 @@ func processKeys(law scenario.FaultLaw) []string {
 	return []string{"mtbf", "each"}
 }
 
-// exampleOfProcess is a random fault as a file writes it.
-func exampleOfProcess(law scenario.FaultLaw) string {
+// randomFaultExample returns the YAML of a sample random fault, for error messages.
+func randomFaultExample(distribution scenario.FaultDistribution) string {
 	times := "mtbf: 4000 h, each: broker"
-	switch law {
+	switch distribution {
 	case scenario.WeibullFaults:
 		times = "mtbf: 4000 h, shape: 0.7, each: broker"
 	case scenario.LognormalFaults:
@@ -49,109 +50,109 @@ func exampleOfProcess(law scenario.FaultLaw) string {
 		times = "file: failures.csv"
 	case scenario.ExponentialFaults:
 	}
-	return fmt.Sprintf("{process: %s, %s, kind: broker_crash, duration: 10 min}", law, times)
+	return fmt.Sprintf("{process: %s, %s, kind: broker_crash, duration: 10 min}", distribution, times)
 }
 
-// faultProcess resolves a random fault.
-func (s *resolver) faultProcess(f *fileFault, at *node, rule scenario.FaultRule, cluster int) *scenario.FaultProcess {
-	law := f.process.is
-	if !f.process.given() {
-		s.problem(at.at, "process is missing in a random fault; write it as in %s", exampleOfProcess(law))
+// resolveFaultProcess resolves the process that generates the failures of a random fault.
+func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.FaultRule, cluster int) *scenario.FaultProcess {
+	distribution := f.process.val
+	if !f.process.isSet() {
+		s.errorf(n.pos, "process is missing in a random fault; write it as in %s", randomFaultExample(distribution))
 	}
-	if f.process.known || !f.process.given() {
+	if f.process.valid || !f.process.isSet() {
 		for _, key := range []string{"mtbf", "shape", "median", "p99", "each", "file"} {
-			given, wanted := at.get(key), slices.Contains(processKeys(law), key)
+			given, wanted := n.get(key), slices.Contains(randomFaultKeys(distribution), key)
 			if given == nil && wanted {
-				s.problem(at.at, "%s is missing in a random fault; write it as in %s", key, exampleOfProcess(law))
+				s.errorf(n.pos, "%s is missing in a random fault; write it as in %s", key, randomFaultExample(distribution))
 			}
 			if given != nil && !wanted {
-				s.problem(given.at, "%s does not go with process: %s; write it as in %s", key, law, exampleOfProcess(law))
+				s.errorf(given.pos, "%s does not go with process: %s; write it as in %s", key, distribution, randomFaultExample(distribution))
 			}
 		}
 	}
 	for _, key := range []string{"target", "between"} {
-		if given := at.get(key); given != nil {
-			s.problem(given.at, "%s does not go with a random fault; what it hits is each: %s", key, eachList())
+		if given := n.get(key); given != nil {
+			s.errorf(given.pos, "%s does not go with a random fault; what it hits is each: %s", key, failureUnitList())
 		}
 	}
 	switch {
 	case len(rule.RandomUnits) == 0:
-		s.problem(f.kind.node.at, "kind: %s cannot be random; give it a time, as in at: 30 s", faultKindWithArticle(f.kind.is))
-	case f.each.known && !slices.Contains(rule.RandomUnits, f.each.is):
-		s.problem(f.each.node.at, "each: %s cannot hit each %s; it hits each %s", faultKindWithArticle(f.kind.is), f.each.is, strings.Join(rule.RandomUnits, ", "))
+		s.errorf(f.kind.node.pos, "kind: %s cannot be random; give it a time, as in at: 30 s", faultKindWithArticle(f.kind.val))
+	case f.failureUnit.valid && !slices.Contains(rule.RandomUnits, f.failureUnit.val):
+		s.errorf(f.failureUnit.node.pos, "each: %s cannot hit each %s; it hits each %s", faultKindWithArticle(f.kind.val), f.failureUnit.val, strings.Join(rule.RandomUnits, ", "))
 	}
-	if f.median.known && f.p99.known && f.p99.is <= f.median.is {
-		s.problem(f.p99.node.at, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(f.p99.is), quantity.FormatDuration(f.median.is))
+	if f.median.valid && f.p99.valid && f.p99.val <= f.median.val {
+		s.errorf(f.p99.node.pos, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(f.p99.val), quantity.FormatDuration(f.median.val))
 	}
 	return &scenario.FaultProcess{
-		Law: law, MTBF: f.mtbf.is, Shape: f.shape.is, Median: f.median.is, P99: f.p99.is, Each: f.each.is,
-		Failures: s.failures(f, rule, cluster), Duration: s.randomDuration(f), Together: s.together(f, at, rule), Emptied: f.emptied.is,
+		Law: distribution, MTBF: f.mtbf.val, Shape: f.shape.val, Median: f.median.val, P99: f.p99.val, Each: f.failureUnit.val,
+		Failures: s.importFailureTrace(f, rule, cluster), Duration: s.resolveRandomDuration(f), Together: s.resolveCorrelatedFailures(f, n, rule), Emptied: f.dataLossShare.val,
 	}
 }
 
-// together resolves whom a failure hits beside its unit.
-func (s *resolver) together(f *fileFault, at *node, rule scenario.FaultRule) scenario.Together {
-	of := f.each.is
-	group := of == "rack" || of == "cluster"
+// resolveCorrelatedFailures resolves which brokers fail together in one random failure.
+func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario.FaultRule) scenario.CorrelatedFailure {
+	failureUnit := f.failureUnit.val
+	isBrokerSet := failureUnit == "rack" || failureUnit == "cluster"
 	for _, key := range []string{"together", "within", "emptied"} {
-		given := at.get(key)
+		given := n.get(key)
 		switch {
 		case given == nil:
-		case f.process.is == scenario.TracedFaults:
-			s.problem(given.at, "%s does not go with process: trace; write a line for each broker", key)
-		case !slices.Contains(rule.RandomUnits, "cluster") || key == "emptied" && f.kind.is != scenario.MachineLoss:
-			s.problem(given.at, "%s does not go with %s; it goes with %s", key, faultKindWithArticle(f.kind.is), kindsThat(key))
-		case key == "within" && !f.together.given():
-			s.problem(given.at, "within is there without together; add how many brokers fail within that time, as in together: 2")
+		case f.process.val == scenario.TracedFaults:
+			s.errorf(given.pos, "%s does not go with process: trace; write a line for each broker", key)
+		case !slices.Contains(rule.RandomUnits, "cluster") || key == "emptied" && f.kind.val != scenario.MachineLoss:
+			s.errorf(given.pos, "%s does not go with %s; it goes with %s", key, faultKindWithArticle(f.kind.val), kindsWithCorrelationKey(key))
+		case key == "within" && !f.correlatedFailures.isSet():
+			s.errorf(given.pos, "within is there without together; add how many brokers fail within that time, as in together: 2")
 		}
 	}
-	out := f.together.is
+	out := f.correlatedFailures.val
 	switch {
-	case !f.each.known || !slices.Contains(rule.RandomUnits, "cluster"):
-		return scenario.Together{}
-	case out.Copies && of != "cluster":
-		s.problem(f.together.node.at, "together: copies goes with each: cluster; one of its partitions is drawn")
-	case out.Share > 0 && !group:
-		s.problem(f.together.node.at, "together: %s is a share of the brokers of each: rack or each: cluster; beside each %s write a number, as in together: 2", f.together.node.text, of)
-	case group && !f.together.given():
+	case !f.failureUnit.valid || !slices.Contains(rule.RandomUnits, "cluster"):
+		return scenario.CorrelatedFailure{}
+	case out.Copies && failureUnit != "cluster":
+		s.errorf(f.correlatedFailures.node.pos, "together: copies goes with each: cluster; one of its partitions is drawn")
+	case out.Share > 0 && !isBrokerSet:
+		s.errorf(f.correlatedFailures.node.pos, "together: %s is a share of the brokers of each: rack or each: cluster; beside each %s write a number, as in together: 2", f.correlatedFailures.node.text, failureUnit)
+	case isBrokerSet && !f.correlatedFailures.isSet():
 		out.Share = 1
 	}
-	out.Within = f.within.is
+	out.Within = f.correlationWindow.val
 	return out
 }
 
-// kindsThat lists the kinds of faults that a key of failures that come together goes with.
-func kindsThat(key string) string {
+// kindsWithCorrelationKey lists the fault kinds that accept the key together, within or emptied.
+func kindsWithCorrelationKey(key string) string {
 	if key == "emptied" {
 		return scenario.MachineLoss.String()
 	}
 	var kinds []string
-	for _, w := range faultKinds() {
-		if slices.Contains(w.is.Traits().Rule.RandomUnits, "cluster") {
+	for _, w := range faultKindChoices() {
+		if slices.Contains(w.val.Traits().Rule.RandomUnits, "cluster") {
 			kinds = append(kinds, w.text)
 		}
 	}
 	return strings.Join(kinds, ", ")
 }
 
-func (s *resolver) randomDuration(f *fileFault) scenario.RandomDuration {
-	if !f.random.known {
-		return scenario.RandomDuration{Distribution: scenario.FixedTime, Mean: f.duration.or(scenario.Forever)}
+func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
+	if !f.randomDuration.valid {
+		return scenario.RandomDuration{Distribution: scenario.FixedTime, Mean: f.duration.orDefault(scenario.Forever)}
 	}
-	r := &f.random.is
-	if r.exponential.given() == r.lognormal.given() {
-		s.problem(f.random.node.at, "duration: write one of {exponential: 10 min} and {lognormal: {median: 10 min, p99: 2 h}}")
+	r := &f.randomDuration.val
+	if r.exponential.isSet() == r.lognormal.isSet() {
+		s.errorf(f.randomDuration.node.pos, "duration: write one of {exponential: 10 min} and {lognormal: {median: 10 min, p99: 2 h}}")
 	}
-	if r.exponential.given() {
-		return scenario.RandomDuration{Distribution: scenario.ExponentialTime, Mean: r.exponential.is}
+	if r.exponential.isSet() {
+		return scenario.RandomDuration{Distribution: scenario.ExponentialTime, Mean: r.exponential.val}
 	}
-	median, p99 := &r.lognormal.is.median, &r.lognormal.is.p99
-	if median.known && p99.known && p99.is <= median.is {
-		s.problem(p99.node.at, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(p99.is), quantity.FormatDuration(median.is))
+	median, p99 := &r.lognormal.val.median, &r.lognormal.val.p99
+	if median.valid && p99.valid && p99.val <= median.val {
+		s.errorf(p99.node.pos, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(p99.val), quantity.FormatDuration(median.val))
 	}
-	return scenario.RandomDuration{Distribution: scenario.LognormalTime, Median: median.is, P99: p99.is}
+	return scenario.RandomDuration{Distribution: scenario.LognormalTime, Median: median.val, P99: p99.val}
 }
 
-// maxRandomFaults is how often a random fault may come in a run, on average: each is a fault that
-// planes keep.
+// maxRandomFaults limits the expected number of failures of a random fault per run, because the
+// models keep each one in memory.
 const maxRandomFaults = 100_000

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const unlucky = `scenario: unlucky
+const randomFaultsScenario = `scenario: unlucky
 duration: 1 h
 replications: 200
 cluster: {brokers: 6, racks: 3, controllers: 3}
@@ -23,57 +23,56 @@ consumers:
 faults:
 `
 
-// TestUnits: what fails on its own, by what the fault does.
-func TestUnits(t *testing.T) {
+func TestFailureUnitsDependOnFaultKind(t *testing.T) {
 	t.Parallel()
-	for words, want := range map[string]int{
+	for keys, want := range map[string]int{
 		"each: broker, kind: broker_crash": 6, "each: disk, kind: disk_loss": 6, "each: machine, kind: machine_loss": 6,
 		"each: rack, kind: rack_loss": 3, "each: controller, kind: controller_crash": 3,
 		"each: client, kind: producer_crash": 4, "each: client, kind: consumer_crash": 2,
 	} {
-		spec := mustParse(t, unlucky+"  - {process: exponential, mtbf: 1 h, "+words+"}\n")
-		if got := len(spec.Units(&spec.Faults[0])); got != want {
-			t.Errorf("%s: %d units, want %d", words, got, want)
+		spec := mustParse(t, randomFaultsScenario+"  - {process: exponential, mtbf: 1 h, "+keys+"}\n")
+		if got := len(spec.FailureUnits(&spec.Faults[0])); got != want {
+			t.Errorf("%s: %d units, want %d", keys, got, want)
 		}
 	}
 }
 
-// TestRareFaults: six brokers that fail once in 4000 h are hit in one hour of 667, and so in 0.3
-// of 200 runs; at 400 h it is one in 67, and 3 runs. A year has enough of them.
-func TestRareFaults(t *testing.T) {
+// With six brokers and an MTBF of 4000 h, one failure occurs every 667 hours, which is in 0.3 of
+// 200 one-hour runs. With 400 h it is every 67 hours, or in 3 runs. A simulated year has enough
+// failures.
+func TestWarnsAboutRareRandomFaults(t *testing.T) {
 	t.Parallel()
-	for words, want := range map[string]string{
+	for keys, want := range map[string]string{
 		"process: exponential, mtbf: 4000 h":                  "none of 200 runs will see a random fault, as on average one comes in 670 hours of load",
 		"process: weibull, mtbf: 400 h, shape: 0.7":           "about 3 of 200 runs will see a random fault, as on average one comes in 67 hours of load",
-		"process: lognormal, median: 100000 h, p99: 800000 h": "on average one comes in 2.8 years of load", // its mean is exp(σ²/2) = 1.49 medians
+		"process: lognormal, median: 100000 h, p99: 800000 h": "on average one comes in 2.8 years of load", // the mean is exp(σ²/2) = 1.49 times the median
 		"process: exponential, mtbf: 1 h":                     "",
 	} {
-		spec := mustParse(t, unlucky+"  - {"+words+", each: broker, kind: broker_crash, duration: 10 min}\n")
+		spec := mustParse(t, randomFaultsScenario+"  - {"+keys+", each: broker, kind: broker_crash, duration: 10 min}\n")
 		switch {
 		case want == "" && len(spec.Warnings) > 0:
-			t.Errorf("%s: %q", words, spec.Warnings[0].Message)
+			t.Errorf("%s: %q", keys, spec.Warnings[0].Message)
 		case want != "" && (len(spec.Warnings) != 1 || !strings.Contains(spec.Warnings[0].Message, want)):
-			t.Errorf("%s: %v, want %q", words, spec.Warnings, want)
+			t.Errorf("%s: %v, want %q", keys, spec.Warnings, want)
 		}
 		if years := spec.OverYears(1); len(years.Warnings) > 0 {
-			t.Errorf("%s, over a year: %q", words, years.Warnings[0].Message)
+			t.Errorf("%s, over a year: %q", keys, years.Warnings[0].Message)
 		}
 	}
 }
 
-// TestTooManyRandomFaults: a run does not draw millions of them.
-func TestTooManyRandomFaults(t *testing.T) {
+func TestTooManyRandomFaultsAreUnsupported(t *testing.T) {
 	t.Parallel()
-	spec := mustParse(t, unlucky+"  - {process: exponential, mtbf: 1 ms, each: broker, kind: broker_pause, duration: 1 ms}\n")
+	spec := mustParse(t, randomFaultsScenario+"  - {process: exponential, mtbf: 1 ms, each: broker, kind: broker_pause, duration: 1 ms}\n")
 	if len(spec.Unsupported) != 1 || !strings.Contains(spec.Unsupported[0].Message, "10,800,000 times in a run") {
 		t.Errorf("unsupported: %v", spec.Unsupported)
 	}
 }
 
-// TestFailuresFromAFile: in any order, with a heading or without.
-func TestFailuresFromAFile(t *testing.T) {
+// The rows of a failure trace can be in any order, and the header is optional.
+func TestImportsFailureTrace(t *testing.T) {
 	t.Parallel()
-	const text = unlucky + "  - {process: trace, file: failures.csv, kind: broker_crash, duration: 10 min}\n"
+	const text = randomFaultsScenario + "  - {process: trace, file: failures.csv, kind: broker_crash, duration: 10 min}\n"
 	parse := func(file string) (*scenario.Spec, []scenario.Problem) {
 		return Scenario("test.yaml", []byte(text), Options{ReadFile: func(name string) ([]byte, error) {
 			if name != "failures.csv" {
@@ -90,7 +89,7 @@ func TestFailuresFromAFile(t *testing.T) {
 	if len(got) != 3 || got[0].At != 5*time.Minute || got[0].Target.Node != 2 || got[1].Target.Kind != scenario.TargetLeaderOf || got[2].At != 2*time.Hour {
 		t.Errorf("failures: %+v", got)
 	}
-	// Each says the same: broker 2 after 3.5 hours, broker 1 after 4.
+	// Each file has the same failures: broker 2 after 3.5 hours and broker 1 after 4 hours.
 	for name, file := range map[string]string{
 		"quotes and reasons": "\"Time\",\"Target\",\"Reason\"\n\"3.5 h\",\"broker 2\",\"disk\"\n\"4 h\",\"broker 1\",\"\"\n",
 		"German":             "Zeit;Ziel;\n3,5 h;broker 2;\n4 h;broker 1;\n",

@@ -8,24 +8,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// addBrokers gives clusters the brokers that faults add, in the order of time, so that any fault may name them. It
-// returns the numbers of those of each fault.
-func (s *resolver) addBrokers() map[*fileFault][]int {
-	var adding []*fileFault
-	for i := range s.file.faults.is {
-		if f := &s.file.faults.is[i].is; f.kind.is == scenario.AddBrokers && f.count.known {
+// registerAddedBrokers appends the brokers of all add_brokers faults to their clusters in time
+// order, so that any fault can refer to them. It returns the broker IDs that each fault adds.
+func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
+	var adding []*rawFault
+	for i := range s.file.faults.val {
+		if f := &s.file.faults.val[i].val; f.kind.val == scenario.AddBrokers && f.count.valid {
 			adding = append(adding, f)
 		}
 	}
-	slices.SortStableFunc(adding, func(a, b *fileFault) int { return cmp.Compare(a.at.is, b.at.is) })
-	added := make(map[*fileFault][]int)
+	slices.SortStableFunc(adding, func(a, b *rawFault) int { return cmp.Compare(a.at.val, b.at.val) })
+	added := make(map[*rawFault][]int)
 	for _, f := range adding {
-		c := &s.spec.Clusters[max(0, slices.Index(s.clusterNames(), f.cluster.is))]
-		if len(c.Brokers)+f.count.is > maxBrokers {
-			s.problem(f.count.node.at, "count: the cluster would have more than %s brokers", quantity.FormatInt(maxBrokers))
+		c := &s.spec.Clusters[max(0, slices.Index(s.clusterNames(), f.cluster.val))]
+		if len(c.Brokers)+f.count.val > maxBrokers {
+			s.errorf(f.count.node.pos, "count: the cluster would have more than %s brokers", quantity.FormatInt(maxBrokers))
 			continue
 		}
-		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.count.is; {
+		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.count.val; {
 			id := len(c.Brokers) + 1
 			c.Brokers = append(c.Brokers, scenario.Broker{ID: id, Rack: racks[(id-1)%len(racks)], Hardware: c.Brokers[id-2].Hardware})
 			c.Added++
@@ -35,29 +35,30 @@ func (s *resolver) addBrokers() map[*fileFault][]int {
 	return added
 }
 
-// move resolves what a fault that moves data says by itself.
-func (s *resolver) move(out *scenario.Fault, v *value[fileFault], rule scenario.FaultRule, cluster int) {
-	f := &v.is
-	out.Move, out.Duration = &scenario.Move{Throttle: f.throttle.or(scenario.Unthrottled), Fill: s.added[f]}, scenario.Forever
+// resolveReassignment resolves the keys of a fault that moves replicas, without regard to other
+// faults.
+func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFault], rule scenario.FaultRule, cluster int) {
+	f := &v.val
+	out.Move, out.Duration = &scenario.ReplicaMove{Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokers[f]}, scenario.Forever
 	if duration := v.node.get("duration"); out.Kind == scenario.ReplaceBroker {
-		out.Move.Away = f.duration.is
+		out.Move.Away = f.duration.val
 	} else if duration != nil {
-		s.problem(duration.at, "duration: %s lasts until its replicas are copied, which reassign.time tells; remove it", faultKindWithArticle(out.Kind))
+		s.errorf(duration.pos, "duration: %s lasts until its replicas are copied, which reassign.time tells; remove it", faultKindWithArticle(out.Kind))
 	}
 	if len(rule.Targets) > 0 {
-		out.Target = s.faultTarget(v, rule, cluster)
+		out.Target = s.resolveFaultTarget(v, rule, cluster)
 		return
 	}
-	if f.target.given() {
-		s.problem(f.target.node.at, "target: %s has none; remove it", faultKindWithArticle(out.Kind))
+	if f.target.isSet() {
+		s.errorf(f.target.node.pos, "target: %s has none; remove it", faultKindWithArticle(out.Kind))
 	}
-	for _, name := range f.topics.is {
-		if !name.known {
+	for _, name := range f.topics.val {
+		if !name.valid {
 			continue
 		}
-		topic, err := s.topic(name.is, cluster)
+		topic, err := s.lookupTopic(name.val, cluster)
 		if err != nil {
-			s.problem(name.node.at, "topics: %s %v", quantity.QuoteName(name.is), err)
+			s.errorf(name.node.pos, "topics: %s %v", quantity.QuoteName(name.val), err)
 			continue
 		}
 		out.Move.Topics, cluster = append(out.Move.Topics, topic), s.spec.Topics[topic].Cluster
@@ -65,94 +66,97 @@ func (s *resolver) move(out *scenario.Fault, v *value[fileFault], rule scenario.
 	slices.Sort(out.Move.Topics)
 	out.Move.Topics = slices.Compact(out.Move.Topics)
 	switch {
-	case f.topics.known && len(f.topics.is) == 0:
-		s.problem(f.topics.node.at, "topics has no entry; name those that move, or remove the key to move all")
-	case cluster < 0 && len(s.spec.Clusters) > 1 && !f.topics.given():
-		s.problem(v.node.at, "cluster is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(out.Kind))
+	case f.topics.valid && len(f.topics.val) == 0:
+		s.errorf(f.topics.node.pos, "topics has no entry; name those that move, or remove the key to move all")
+	case cluster < 0 && len(s.spec.Clusters) > 1 && !f.topics.isSet():
+		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(out.Kind))
 	}
 	out.Target.Cluster = max(0, cluster)
-	if f.to.known && out.Kind == scenario.Reassign {
-		s.problem(f.to.node.at, "to: %s is no list of brokers; write them as in to: [4, 5, 6]", quantity.Quote(f.to.is))
+	if f.destination.valid && out.Kind == scenario.Reassign {
+		s.errorf(f.destination.node.pos, "to: %s is no list of brokers; write them as in to: [4, 5, 6]", quantity.Quote(f.destination.val))
 	}
 }
 
-// orderMoves goes through the moves of each cluster in the order of time, and finds which brokers there are for each.
-func (s *resolver) orderMoves(files []*fileFault) {
+// assignReassignmentBrokers goes through each cluster's reassignments in time order and determines
+// which brokers are available to each.
+func (s *resolver) assignReassignmentBrokers(raw []*rawFault) {
 	for cluster := range s.spec.Clusters {
-		var there []int
-		for _, b := range s.spec.Clusters[cluster].Founders() {
-			there = append(there, b.ID)
+		var present []int
+		for _, b := range s.spec.Clusters[cluster].InitialBrokers() {
+			present = append(present, b.ID)
 		}
-		for _, i := range s.spec.MovesInOrder(cluster) {
-			if len(there) > 0 { // else what the file says of them could not be read
-				there = s.orderMove(&s.spec.Faults[i], files[i], there)
+		for _, i := range s.spec.ReplicaMoveFaults(cluster) {
+			if len(present) > 0 { // empty if the brokers key is invalid
+				present = s.applyReassignment(&s.spec.Faults[i], raw[i], present)
 			}
 		}
 	}
 }
 
-// orderMove gives a move its brokers, and returns those that there are after it.
-func (s *resolver) orderMove(f *scenario.Fault, from *fileFault, there []int) []int {
-	at := from.kind.node.at
-	if f.Target.Kind == scenario.TargetBroker && f.Target.Node > 0 && !slices.Contains(there, f.Target.Node) {
-		s.problem(from.target.node.at, "target: broker %d is not in the cluster at %s; name another one", f.Target.Node, quantity.FormatDuration(f.At))
-		return there
+// applyReassignment sets the destination brokers of a reassignment, and returns the brokers that
+// are in the cluster afterwards.
+func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present []int) []int {
+	pos := raw.kind.node.pos
+	if f.Target.Kind == scenario.TargetBroker && f.Target.Node > 0 && !slices.Contains(present, f.Target.Node) {
+		s.errorf(raw.target.node.pos, "target: broker %d is not in the cluster at %s; name another one", f.Target.Node, quantity.FormatDuration(f.At))
+		return present
 	}
 	switch f.Kind { //nolint:exhaustive // a broker that is replaced keeps its replicas
 	case scenario.AddBrokers:
-		there = slices.Concat(there, f.Move.Fill)
-		f.Move.Onto = there
+		present = slices.Concat(present, f.Move.Fill)
+		f.Move.Onto = present
 	case scenario.RemoveBroker:
-		there = slices.DeleteFunc(slices.Clone(there), func(b int) bool { return b == f.Target.Node })
-		f.Move.Onto = there
+		present = slices.DeleteFunc(slices.Clone(present), func(b int) bool { return b == f.Target.Node })
+		f.Move.Onto = present
 	case scenario.Reassign:
-		if !from.onto.known {
-			return there
+		if !raw.targetBrokers.valid {
+			return present
 		}
-		at = from.onto.node.at
-		f.Move.Onto = s.onto(f, from, there)
+		pos = raw.targetBrokers.node.pos
+		f.Move.Onto = s.resolveDestinationBrokers(f, raw, present)
 		f.Move.Fill = f.Move.Onto
 	default:
-		return there
+		return present
 	}
-	if name, copies := s.mostCopies(f); copies > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(from.onto.is) && f.Kind == scenario.Reassign) {
-		s.problem(at, "%s has %s of each partition, and %s leaves them %s; each needs one of its own",
-			name, quantity.FormatCount(copies, "replica"), faultKindWithArticle(f.Kind), quantity.FormatCount(len(f.Move.Onto), "broker"))
+	if name, replicas := s.maxReplicationFactor(f); replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
+		s.errorf(pos, "%s has %s of each partition, and %s leaves them %s; each needs one of its own",
+			name, quantity.FormatCount(replicas, "replica"), faultKindWithArticle(f.Kind), quantity.FormatCount(len(f.Move.Onto), "broker"))
 	}
-	return there
+	return present
 }
 
-// onto checks the brokers that a reassign names.
-func (s *resolver) onto(f *scenario.Fault, from *fileFault, there []int) (brokers []int) {
-	for _, id := range from.onto.is {
+// resolveDestinationBrokers validates and returns the brokers in the to: key of a reassign fault.
+func (s *resolver) resolveDestinationBrokers(f *scenario.Fault, raw *rawFault, present []int) (brokers []int) {
+	for _, id := range raw.targetBrokers.val {
 		switch {
-		case !id.known:
-		case !slices.Contains(there, id.is):
-			s.problem(id.node.at, "to: the cluster has no broker %d at %s; give it more brokers, or add them with add_brokers", id.is, quantity.FormatDuration(f.At))
-		case slices.Contains(brokers, id.is):
-			s.problem(id.node.at, "to: broker %d is given twice; name each once", id.is)
+		case !id.valid:
+		case !slices.Contains(present, id.val):
+			s.errorf(id.node.pos, "to: the cluster has no broker %d at %s; give it more brokers, or add them with add_brokers", id.val, quantity.FormatDuration(f.At))
+		case slices.Contains(brokers, id.val):
+			s.errorf(id.node.pos, "to: broker %d is given twice; name each once", id.val)
 		default:
-			brokers = append(brokers, id.is)
+			brokers = append(brokers, id.val)
 		}
 	}
 	slices.Sort(brokers)
 	return brokers
 }
 
-// mostCopies is the topic of a move with the highest replication factor.
-func (s *resolver) mostCopies(f *scenario.Fault) (name string, copies int) {
+// maxReplicationFactor returns the name and replication factor of the most replicated topic that a
+// reassignment affects.
+func (s *resolver) maxReplicationFactor(f *scenario.Fault) (name string, replicas int) {
 	c := &s.spec.Clusters[f.Target.Cluster]
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]
-		if t.Cluster == f.Target.Cluster && t.ReplicationFactor > copies && (f.Move.Topics == nil || slices.Contains(f.Move.Topics, i)) {
-			name, copies = t.Name, t.ReplicationFactor
+		if t.Cluster == f.Target.Cluster && t.ReplicationFactor > replicas && (f.Move.Topics == nil || slices.Contains(f.Move.Topics, i)) {
+			name, replicas = t.Name, t.ReplicationFactor
 		}
 	}
 	if f.Kind != scenario.RemoveBroker {
-		return name, copies
+		return name, replicas
 	}
-	if n := c.Config.OffsetsReplicationFactor; n > copies && c.GroupsStart() && slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == f.Target.Cluster }) {
-		name, copies = "__consumer_offsets", n
+	if n := c.Config.OffsetsReplicationFactor; n > replicas && c.CanCreateOffsetsTopic() && slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == f.Target.Cluster }) {
+		name, replicas = "__consumer_offsets", n
 	}
-	return name, copies
+	return name, replicas
 }

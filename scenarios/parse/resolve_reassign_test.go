@@ -8,15 +8,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// moving has 3 MB/s in six partitions on brokers 1 to 3 of six.
-const moving = `scenario: x
+// reassignScenario produces 3 MB/s to six partitions, which are on the first three of six brokers.
+const reassignScenario = `scenario: x
 duration: 10 min
 cluster: {brokers: 6}
 topics: [{name: t, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2], [1, 2, 3], [2, 3, 1], [3, 1, 2]]}]
 producers: [{name: p, topic: t, rate: 3 MB/s, record_size: 1 KB}]
 `
 
-func TestMovesThatCannotBe(t *testing.T) {
+func TestRejectsInvalidReassignments(t *testing.T) {
 	t.Parallel()
 	for faults, want := range map[string]string{
 		"kind: reassign":                                         "to is missing in a reassign",
@@ -34,15 +34,16 @@ func TestMovesThatCannotBe(t *testing.T) {
 		"kind: remove_broker, target: broker 4}, {at: 2 min, kind: reassign, to: [4, 5, 6]": "the cluster has no broker 4 at 2 min",
 		"kind: replace_broker, target: broker 7}, {at: 2 min, kind: add_brokers, count: 1":  "broker 7 is not in the cluster at 1 min",
 	} {
-		if got := refused(t, moving+"faults: [{at: 1 min, "+faults+"}]\n"); !strings.Contains(got, want) {
+		if got := mustReject(t, reassignScenario+"faults: [{at: 1 min, "+faults+"}]\n"); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", faults, got)
 		}
 	}
 }
 
-// TestThrottleBelowTheTraffic: a leader has 1 MB/s, which it sends to two followers and three new replicas. A broker that
-// is replaced gets all 3 MB/s, and is sent 1.5 MB/s by each of two leaders beside their one follower.
-func TestThrottleBelowTheTraffic(t *testing.T) {
+// Each leader receives 1 MB/s and sends it to two followers and three new replicas. A replaced
+// broker receives all 3 MB/s: 1.5 MB/s from each of two leaders, which also serve one other
+// follower.
+func TestWarnsAboutThrottleBelowTraffic(t *testing.T) {
 	t.Parallel()
 	for fault, want := range map[string]string{
 		"reassign, to: [4, 5, 6], throttle: 4 MB/s":            "a leader sends 5 MB/s",
@@ -51,19 +52,20 @@ func TestThrottleBelowTheTraffic(t *testing.T) {
 		"replace_broker, target: broker 1, throttle: 2 MB/s":   "never ends",
 		"replace_broker, target: broker 1, throttle: 4.5 MB/s": "",
 	} {
-		got := strings.Join(mustParse(t, moving+"faults: [{at: 1 min, kind: "+fault+"}]\n").Doubts(), "")
+		got := strings.Join(mustParse(t, reassignScenario+"faults: [{at: 1 min, kind: "+fault+"}]\n").AmbiguityWarnings(), "")
 		if !strings.Contains(got, want) || (got == "") != (want == "") {
 			t.Errorf("%s: %q, want %q", fault, got, want)
 		}
 	}
 }
 
-// TestDisksThatWillBeFull: 3 MB/s fill 108 GB in 10 h, long after the scenario's end, unless retention comes first.
-func TestDisksThatWillBeFull(t *testing.T) {
+// At 3 MB/s, a 108 GB disk fills in 10 hours, long after the scenario ends, unless retention is
+// shorter than that.
+func TestWarnsAboutDisksThatWillFill(t *testing.T) {
 	t.Parallel()
 	for hours, full := range map[string]bool{"24": true, "8": false} {
-		spec := mustParse(t, moving, "cluster.hardware={disk: 108 GB}", "cluster.config.log.retention.hours="+hours)
-		if says := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "is full after about 10 hours") }); says != full {
+		spec := mustParse(t, reassignScenario, "cluster.hardware={disk: 108 GB}", "cluster.config.log.retention.hours="+hours)
+		if warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "is full after about 10 hours") }); warned != full {
 			t.Errorf("%s h: %v", hours, spec.Warnings)
 		}
 	}

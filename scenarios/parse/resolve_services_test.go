@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const around = `scenario: around
+const servicesScenario = `scenario: around
 duration: 1 min
 cluster: {brokers: 3}
 topics: [{name: plays, partitions: 3, replication_factor: 3}]
@@ -22,30 +22,31 @@ consumers: [{group: g, topics: [plays], members: 1, processing: {time: 1 ms, cal
 faults: [{at: 1 s, kind: service_slow, target: store, factor: 50}]
 `
 
-// TestServicesNeedNoKafka, but there have to be some.
-func TestServicesNeedNoKafka(t *testing.T) {
+// A scenario without a cluster is valid if it has at least one service and no service publishes.
+func TestServicesDoNotRequireCluster(t *testing.T) {
 	t.Parallel()
-	const alone = "scenario: alone\nduration: 1 min\nrequests: [{name: browsers, to: shop, rate: 1/s}]\nservices: "
-	if s := mustParse(t, alone+"{shop: {threads: 5, time: 1 ms}}\n"); len(s.Topics) > 0 || len(s.Clusters[0].Brokers) != 1 || len(s.Unrunnable()) > 0 {
+	const servicesOnly = "scenario: alone\nduration: 1 min\nrequests: [{name: browsers, to: shop, rate: 1/s}]\nservices: "
+	if s := mustParse(t, servicesOnly+"{shop: {threads: 5, time: 1 ms}}\n"); len(s.Topics) > 0 || len(s.Clusters[0].Brokers) != 1 || len(s.BlockingProblems()) > 0 {
 		t.Errorf("%+v", s)
 	}
 	for text, want := range map[string]string{
 		"{}\n": "services has no entry",
 		"{shop: {threads: 5, time: 1 ms, publishes: orders}}\ntopics: [{name: orders, partitions: 1, replication_factor: 1}]\n": "cluster is missing",
 	} {
-		if _, problems := Scenario("a.yaml", []byte(alone+text), Options{}); !slices.ContainsFunc(problems, func(p scenario.Problem) bool { return strings.Contains(p.Message, want) }) {
+		if _, problems := Scenario("a.yaml", []byte(servicesOnly+text), Options{}); !slices.ContainsFunc(problems, func(p scenario.Problem) bool { return strings.Contains(p.Message, want) }) {
 			t.Errorf("%s: %v; want %q", text, problems, want)
 		}
 	}
 }
 
-// TestServices: a service that publishes has a producer of its own name, which gets what requests bring.
-func TestServices(t *testing.T) {
+// A service that publishes has a producer with its name, whose rate and record size come from the
+// requests.
+func TestPublishingServiceGetsProducer(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, around)
+	s := mustParse(t, servicesScenario)
 	p := &s.Producers[0]
 	if api := &s.Services[1]; len(s.Producers) != 1 || *api.Publishes != 0 || api.Timeout != scenario.Forever || p.Name != "api" || p.Client != scenario.FranzGo ||
-		p.Arrivals != scenario.Published || p.Rate.Peak != 100 || p.RecordSize.Mean != 2<<10 {
+		p.Arrivals != scenario.PerServiceCall || p.Rate.Peak != 100 || p.RecordSize.Mean != 2<<10 {
 		t.Errorf("%+v has the producer %+v", api, p)
 	}
 	if got := s.Services[0].Time; got != (scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}) {
@@ -54,32 +55,32 @@ func TestServices(t *testing.T) {
 	if calls := s.Groups[0].Processing.Calls; len(calls) != 2 || calls[0] != 0 {
 		t.Errorf("the group calls %v", calls)
 	}
-	if day := s.UnsupportedBy(scenario.FlowPlane); len(day) > 0 {
-		t.Errorf("a day says %v", day)
+	if flowUnsupported := s.UnsupportedBy(scenario.FlowModel); len(flowUnsupported) > 0 {
+		t.Errorf("a day says %v", flowUnsupported)
 	}
-	if words := s.FaultWords(&s.Faults[0]); words != "service slow: store" {
-		t.Errorf("the fault is called %q", words)
+	if description := s.DescribeFault(&s.Faults[0]); description != "service slow: store" {
+		t.Errorf("the fault is called %q", description)
 	}
 }
 
-func TestWhatHasNoEffectOnServicesIsSaid(t *testing.T) {
+func TestWarnsAboutUnusedServiceSettings(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string][2]string{
 		"nobody calls the service store":  {", calls: [store, store]", ""},
 		"buffer of devices holds nothing": {"rate: 100/s", "rate: 100/s, retries: 2, buffer: 5"},
 	} {
-		s := mustParse(t, strings.Replace(around, change[0], change[1], 1))
+		s := mustParse(t, strings.Replace(servicesScenario, change[0], change[1], 1))
 		if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0].Message, want) {
 			t.Errorf("%v, want %q", s.Warnings, want)
 		}
 	}
 }
 
-// A lognormal time's mean is its median times e^(σ²/2), with σ = ln 10 / 2.326 here.
-func TestARecordTakesAsLongAsItsCalls(t *testing.T) {
+// The mean of a lognormal distribution is its median times e^(σ²/2). Here σ = ln 10 / 2.326.
+func TestProcessingTimeIncludesServiceCalls(t *testing.T) {
 	t.Parallel()
 	want := time.Millisecond + 2*3264*time.Microsecond
-	if got := mustParse(t, around).Groups[0].Processing.Takes(); (got - want).Abs() > 2*time.Microsecond {
+	if got := mustParse(t, servicesScenario).Groups[0].Processing.TotalTime(); (got - want).Abs() > 2*time.Microsecond {
 		t.Errorf("%s, want %s", got, want)
 	}
 }

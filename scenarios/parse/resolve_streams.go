@@ -6,27 +6,28 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func (s *resolver) state(f *fileConsumer) *scenario.State {
-	if !f.state.known {
+func (s *resolver) resolveConsumerState(f *rawConsumerGroup) *scenario.GroupState {
+	if !f.state.valid {
 		return nil
 	}
-	if f.commit.given() {
-		s.problem(f.commit.node.at, "commit does not go with state: such a group begins again at its last checkpoint; remove it, and set state.checkpoint")
+	if f.commit.isSet() {
+		s.errorf(f.commit.node.pos, "commit does not go with state: such a group begins again at its last checkpoint; remove it, and set state.checkpoint")
 	}
-	return &scenario.State{Size: f.state.is.size.is, Checkpoint: f.state.is.checkpoint.or(time.Minute), Restore: f.state.is.restore.or(scenario.DefaultRestoreRate)}
+	return &scenario.GroupState{Size: f.state.val.size.val, Checkpoint: f.state.val.checkpointInterval.orDefault(time.Minute), Restore: f.state.val.restoreRate.orDefault(scenario.DefaultRestoreRate)}
 }
 
-// startup is how long a member takes to start, which an autoscaler may say too.
-func (s *resolver) startup(g *scenario.Group, f *fileConsumer) {
-	g.Startup = f.startup.is
-	own := &f.autoscaler.is.startup
+// resolveStartupTime sets the startup time of a group's members, which either the group or its
+// autoscaler may specify.
+func (s *resolver) resolveStartupTime(g *scenario.Group, f *rawConsumerGroup) {
+	g.Startup = f.startup.val
+	autoscalerStartup := &f.autoscaler.val.startup
 	switch {
 	case g.Autoscaler == nil:
-	case own.given() && f.startup.given():
-		s.problem(f.startup.node.at, "startup is also in the autoscaler; keep one, which counts for all members that start")
-	case own.known:
-		g.Startup = own.is
-	case f.startup.known:
-		g.Autoscaler.Startup = f.startup.is
+	case autoscalerStartup.isSet() && f.startup.isSet():
+		s.errorf(f.startup.node.pos, "startup is also in the autoscaler; keep one, which counts for all members that start")
+	case autoscalerStartup.valid:
+		g.Startup = autoscalerStartup.val
+	case f.startup.valid:
+		g.Autoscaler.Startup = f.startup.val
 	}
 }

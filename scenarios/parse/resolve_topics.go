@@ -10,83 +10,85 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// maxReferences bounds how many topics producers and groups name together, each as often
-// as it is named: a few words may stand for many.
-const maxReferences = 2_000_000
+// maxTopicReferences limits the total number of topic references by producers and groups, because a
+// short pattern can expand to many topics.
+const maxTopicReferences = 2_000_000
 
-// A topicRange is topics that follow each other in Spec.Topics.
+// A topicRange is a run of consecutive topics in Spec.Topics.
 type topicRange struct{ first, count, cluster int }
 
-// noteAlike remembers where topics begin that were written as one.
-func (s *resolver) noteAlike(a *alike, topic, cluster int) {
+// recordRepeatedTopics records the range of topics that an entry with a count expands to. It acts
+// only on the first instance.
+func (s *resolver) recordRepeatedTopics(a *repeatInfo, topic, cluster int) {
 	if a.number != 1 {
 		return
 	}
-	if s.topicsAlike == nil {
-		s.topicsAlike = make(map[string][]topicRange)
+	if s.topicsByPattern == nil {
+		s.topicsByPattern = make(map[string][]topicRange)
 	}
-	s.topicsAlike[a.series] = append(s.topicsAlike[a.series], topicRange{topic, a.of, cluster})
+	s.topicsByPattern[a.pattern] = append(s.topicsByPattern[a.pattern], topicRange{topic, a.total, cluster})
 }
 
-// topicsBy finds the topics that a name stands for: one, or with a * all that were written
-// so; for one of several entries that are alike, the topic of its own number. The error
-// continues a sentence about the name.
-func (s *resolver) topicsBy(name string, cluster int, who *alike) (topicRange, error) {
-	if !strings.Contains(name, star) {
-		topic, err := s.topic(name, cluster)
+// lookupTopicRange returns the topics that a name refers to: one topic, or all topics of a pattern
+// with a *. If the referring entry is itself repeated, it gets only the topic with its own number.
+// The error text is meant to follow the name in a message.
+func (s *resolver) lookupTopicRange(name string, cluster int, repeat *repeatInfo) (topicRange, error) {
+	if !strings.Contains(name, numberWildcard) {
+		topic, err := s.lookupTopic(name, cluster)
 		return topicRange{first: topic, count: 1}, err
 	}
 	var found []topicRange
-	for _, r := range s.topicsAlike[name] {
+	for _, r := range s.topicsByPattern[name] {
 		if cluster < 0 || r.cluster == cluster {
 			found = append(found, r)
 		}
 	}
 	switch {
-	case len(found) == 0 && (len(s.topicsNamed[name]) > 0 || s.noNames[name] || s.noNames[strings.TrimSuffix(name, "-"+star)]):
-		return topicRange{}, errFollows
+	case len(found) == 0 && (len(s.topicsByName[name]) > 0 || s.invalidNames[name] || s.invalidNames[strings.TrimSuffix(name, "-"+numberWildcard)]):
+		return topicRange{}, errAlreadyReported
 	case len(found) == 0:
-		return topicRange{}, fmt.Errorf("does not exist; %s", s.near(name, s.seriesNames(), "topics with a count"))
+		return topicRange{}, fmt.Errorf("does not exist; %s", s.suggestName(name, s.topicPatterns(), "topics with a count"))
 	case len(found) > 1:
 		return topicRange{}, errors.New("is in several clusters; add cluster: NAME")
-	case who.number == 0:
+	case repeat.number == 0:
 		return found[0], nil
-	case who.of != found[0].count:
+	case repeat.total != found[0].count:
 		return topicRange{}, fmt.Errorf("are %s, and %s are %d; where both have one count, each gets the topic of its number",
-			quantity.FormatCount(found[0].count, "topic"), who.series, who.of)
+			quantity.FormatCount(found[0].count, "topic"), repeat.pattern, repeat.total)
 	}
-	return topicRange{first: found[0].first + who.number - 1, count: 1}, nil
+	return topicRange{first: found[0].first + repeat.number - 1, count: 1}, nil
 }
 
-// seriesNames are the names of topics with a count, as written.
-func (s *resolver) seriesNames() []string {
+// topicPatterns returns the name patterns of the topics that have a count.
+func (s *resolver) topicPatterns() []string {
 	var names []string
-	for i := range s.file.topics.is {
-		if a := &s.file.topics.is[i].is.alike; a.number == 1 {
-			names = append(names, a.series)
+	for i := range s.file.topics.val {
+		if a := &s.file.topics.val[i].val.repeatInfo; a.number == 1 {
+			names = append(names, a.pattern)
 		}
 	}
 	return names
 }
 
-// producerTopics finds what a producer writes to: one topic, or several of one cluster.
-func (s *resolver) producerTopics(p *scenario.Producer, f *fileProducer) {
-	cluster, good := s.clusterOf(&f.cluster)
+// resolveProducerTopics resolves the topic that a producer writes to, or several topics of one
+// cluster.
+func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
+	cluster, ok := s.lookupCluster(&f.cluster)
 	switch {
-	case !good:
-	case f.topic.given() && f.topics.given():
-		s.problem(f.topics.node.at, "topic and topics are both given; keep one")
-	case f.topic.known:
-		topics, err := s.topicsBy(f.topic.is, cluster, &f.alike)
+	case !ok:
+	case f.topic.isSet() && f.topics.isSet():
+		s.errorf(f.topics.node.pos, "topic and topics are both given; keep one")
+	case f.topic.valid:
+		topics, err := s.lookupTopicRange(f.topic.val, cluster, &f.repeatInfo)
 		if err == nil && topics.count > 1 {
-			err = fmt.Errorf("are %d topics; write topics: [%s] to share the rate over them, or count: %d for a producer of each", topics.count, f.topic.is, topics.count)
+			err = fmt.Errorf("are %d topics; write topics: [%s] to share the rate over them, or count: %d for a producer of each", topics.count, f.topic.val, topics.count)
 		}
 		if err != nil {
-			s.problem(f.topic.node.at, "topic: %s %v", shownSeries(f.topic.is), err)
+			s.errorf(f.topic.node.pos, "topic: %s %v", quotePattern(f.topic.val), err)
 		}
 		p.Topic = topics.first
-	case f.topics.known:
-		if topics := s.topicList(&f.topics, cluster, &f.alike, "a producer writes to"); len(topics) > 0 {
+	case f.topics.valid:
+		if topics := s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a producer writes to"); len(topics) > 0 {
 			p.Topic = topics[0]
 			if len(topics) > 1 {
 				p.Topics = topics
@@ -95,56 +97,57 @@ func (s *resolver) producerTopics(p *scenario.Producer, f *fileProducer) {
 	}
 }
 
-// shownSeries is a name for a message, which may have a * for a number.
-func shownSeries(text string) string {
-	if quantity.QuoteName(strings.Replace(text, star, "1", 1)) == strings.Replace(text, star, "1", 1) {
+// quotePattern formats a name or a pattern with a * for a message, quoting it only if it is
+// invalid.
+func quotePattern(text string) string {
+	if quantity.QuoteName(strings.Replace(text, numberWildcard, "1", 1)) == strings.Replace(text, numberWildcard, "1", 1) {
 		return text
 	}
 	return quantity.Quote(text)
 }
 
-// groupTopics finds the topics of a group, which are all in one cluster.
-func (s *resolver) groupTopics(g *scenario.Group, f *fileConsumer) {
-	cluster, good := s.clusterOf(&f.cluster)
-	if !good || !f.topics.known {
+// resolveGroupTopics resolves the topics of a group, which must all be in one cluster.
+func (s *resolver) resolveGroupTopics(g *scenario.Group, f *rawConsumerGroup) {
+	cluster, ok := s.lookupCluster(&f.cluster)
+	if !ok || !f.topics.valid {
 		return
 	}
-	g.Topics = s.topicList(&f.topics, cluster, &f.alike, "a group reads from")
+	g.Topics = s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a group reads from")
 	if len(g.Topics) > 0 {
 		g.Cluster = s.spec.Topics[g.Topics[0]].Cluster
 	}
 }
 
-// topicList finds the topics of a list, which are all in one cluster, and returns their
-// indices in ascending order. does is whose list it is: a group reads from.
-func (s *resolver) topicList(list *value[[]value[string]], cluster int, who *alike, does string) []int {
-	if len(list.is) == 0 {
-		s.problem(list.node.at, "topics has no entry; name at least one, as in topics: [events]")
+// resolveTopicList returns the sorted indexes of the topics in a list, which must all be in one
+// cluster. subject is a phrase for error messages, such as "a group reads from".
+func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluster int, repeat *repeatInfo, subject string) []int {
+	if len(list.val) == 0 {
+		s.errorf(list.node.pos, "topics has no entry; name at least one, as in topics: [events]")
 	}
 	var found []int
-	there := make(map[int]bool, len(list.is))
-	for i := range list.is {
-		name := &list.is[i]
-		if !name.known {
+	seen := make(map[int]bool, len(list.val))
+	for i := range list.val {
+		name := &list.val[i]
+		if !name.valid {
 			continue
 		}
-		topics, err := s.topicsBy(name.is, cluster, who)
-		if s.references += topics.count; err == nil && s.references > maxReferences {
-			err = fmt.Errorf("makes more than %s topics that producers and groups name together; name fewer", quantity.FormatInt(maxReferences))
+		topics, err := s.lookupTopicRange(name.val, cluster, repeat)
+		if s.topicReferences += topics.count; err == nil && s.topicReferences > maxTopicReferences {
+			err = fmt.Errorf("makes more than %s topics that producers and groups name together; name fewer", quantity.FormatInt(maxTopicReferences))
 		}
 		if err != nil {
-			s.problem(name.node.at, "topics: %s %v", shownSeries(name.is), err)
+			s.errorf(name.node.pos, "topics: %s %v", quotePattern(name.val), err)
 			continue
 		}
 		if len(found) > 0 && s.spec.Topics[topics.first].Cluster != s.spec.Topics[found[0]].Cluster {
-			s.problem(name.node.at, "topics: %s is in another cluster than the topics before it; %s one cluster", name.is, does)
+			s.errorf(name.node.pos, "topics: %s is in another cluster than the topics before it; %s one cluster", name.val, subject)
 		}
 		for t := topics.first; t < topics.first+topics.count; t++ {
-			if there[t] {
-				s.problem(name.node.at, "topics: %s is given twice; keep one", s.spec.Topics[t].Name)
+			if seen[t] {
+				s.errorf(name.node.pos, "topics: %s is given twice; keep one", s.spec.Topics[t].Name)
 				break
 			}
-			there[t] = true
+			seen[t] = true
 			found = append(found, t)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-const twoTopics = `scenario: two-topics
+const multiTopicScenario = `scenario: two-topics
 duration: 1 min
 cluster: {brokers: 3}
 topics:
@@ -17,24 +17,23 @@ producers:
   - {name: app, topics: [rest, plays], rate: 10/s, record_size: 1 KiB}
 `
 
-// TestProducerOfSeveralTopics: their order means nothing, and a list of one topic is that
-// topic.
-func TestProducerOfSeveralTopics(t *testing.T) {
+// The order of a producer's topics does not matter, and a list of one topic equals the topic key.
+func TestProducerTopicListIsNormalized(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, twoTopics)
+	s := mustParse(t, multiTopicScenario)
 	p := &s.Producers[0]
-	if p.Topic != 0 || !slices.Equal(p.Writes(), []int{0, 2}) {
-		t.Errorf("topic %d, writes to %v; want 0 and 0, 2", p.Topic, p.Writes())
+	if p.Topic != 0 || !slices.Equal(p.TopicIndexes(), []int{0, 2}) {
+		t.Errorf("topic %d, writes to %v; want 0 and 0, 2", p.Topic, p.TopicIndexes())
 	}
-	if again := mustParse(t, twoTopics, "producers.app.topics=[plays, rest]"); again.SHA256 != s.SHA256 {
+	if reordered := mustParse(t, multiTopicScenario, "producers.app.topics=[plays, rest]"); reordered.SHA256 != s.SHA256 {
 		t.Error("the order of topics changes the hash")
 	}
-	if other := mustParse(t, twoTopics, "producers.app.topics=[plays, searches]"); other.SHA256 == s.SHA256 {
+	if other := mustParse(t, multiTopicScenario, "producers.app.topics=[plays, searches]"); other.SHA256 == s.SHA256 {
 		t.Error("another topic leaves the hash as it is")
 	}
-	alone := mustParse(t, twoTopics, "producers.app.topics=[searches]")
-	single := mustParse(t, strings.Replace(twoTopics, "topics: [rest, plays]", "topic: searches", 1))
-	if alone.SHA256 != single.SHA256 || !slices.Equal(single.Producers[0].Writes(), []int{1}) {
-		t.Errorf("topics: [searches] is not topic: searches: %+v, %+v", alone.Producers[0], single.Producers[0])
+	listOfOne := mustParse(t, multiTopicScenario, "producers.app.topics=[searches]")
+	single := mustParse(t, strings.Replace(multiTopicScenario, "topics: [rest, plays]", "topic: searches", 1))
+	if listOfOne.SHA256 != single.SHA256 || !slices.Equal(single.Producers[0].TopicIndexes(), []int{1}) {
+		t.Errorf("topics: [searches] is not topic: searches: %+v, %+v", listOfOne.Producers[0], single.Producers[0])
 	}
 }

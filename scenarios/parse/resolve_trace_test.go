@@ -9,22 +9,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestBrokenTraces(t *testing.T) {
+func TestRejectsInvalidTraces(t *testing.T) {
 	t.Parallel()
 	for source, want := range map[string]string{
-		"":                                    "no rows",
-		"time,rate\n":                         "no rows",
-		"time,rate\n0,\n":                     "no column of numbers",
-		"5,1\n":                               "line 1: the first point is at 5 s",
-		"0,1\n1,2\n1,3\n":                     "line 3: the time 1 is there twice",
-		"0,1,2\n":                             "2 columns of values",
-		"0,fast\n":                            `line 1: "fast" is not a number`,
-		"0,1\nsoon,1\n":                       `line 2: "soon" is not a time`,
-		"0,-1\n":                              "a rate of -1/s",
-		"0,99999999999999\n":                  "from 0 to 1G/s",
-		"0,1\n1e400,1\n":                      "1e400",
-		"0,1\n,2\n":                           "line 2: there is no time",
-		strings.Repeat("x", maxTraceSource+1): "a trace has at most",
+		"":                                       "no rows",
+		"time,rate\n":                            "no rows",
+		"time,rate\n0,\n":                        "no column of numbers",
+		"5,1\n":                                  "line 1: the first point is at 5 s",
+		"0,1\n1,2\n1,3\n":                        "line 3: the time 1 is there twice",
+		"0,1,2\n":                                "2 columns of values",
+		"0,fast\n":                               `line 1: "fast" is not a number`,
+		"0,1\nsoon,1\n":                          `line 2: "soon" is not a time`,
+		"0,-1\n":                                 "a rate of -1/s",
+		"0,99999999999999\n":                     "from 0 to 1G/s",
+		"0,1\n1e400,1\n":                         "1e400",
+		"0,1\n,2\n":                              "line 2: there is no time",
+		strings.Repeat("x", maxTraceFileBytes+1): "a trace has at most",
 	} {
 		if points, err := parseTrace([]byte(source), "", 100); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("parseTrace(%.20q) = %v, %v; want an error with %q", source, points, err, want)
@@ -32,8 +32,9 @@ func TestBrokenTraces(t *testing.T) {
 	}
 }
 
-// All of these say 100 records a second at first, 1,234.5 after half an hour, and nothing after an hour.
-func TestTracesAsPeopleSaveThem(t *testing.T) {
+// Each file has 100 records per second at the start, 1,234.5 after half an hour, and 0 after an
+// hour.
+func TestParsesCommonTraceFormats(t *testing.T) {
 	t.Parallel()
 	want := []scenario.RatePoint{{At: 0, Rate: 100}, {At: 30 * time.Minute, Rate: 1234.5}, {At: time.Hour, Rate: 0}}
 	for name, source := range map[string]string{
@@ -49,12 +50,12 @@ func TestTracesAsPeopleSaveThem(t *testing.T) {
 	}
 }
 
-// A file with the traffic of two regions is the trace of two producers.
-func TestAColumnOfATrace(t *testing.T) {
+// One file with a column per region can supply the rates of two producers.
+func TestColumnKeySelectsTraceColumn(t *testing.T) {
 	t.Parallel()
 	read := func(string) ([]byte, error) { return []byte("time,EU,US\n0:00,100,200\n1:00,300,400\n"), nil }
 	parse := func(rate string) (*scenario.Spec, []scenario.Problem) {
-		return Scenario("test.yaml", []byte(strings.Replace(small, "rate: 10/s", "rate: "+rate, 1)), Options{ReadFile: read})
+		return Scenario("test.yaml", []byte(strings.Replace(smallScenario, "rate: 10/s", "rate: "+rate, 1)), Options{ReadFile: read})
 	}
 	for column, want := range map[string]float64{"EU": 100, "us": 200} {
 		s, problems := parse("{shape: trace, file: day.csv, column: " + column + "}")

@@ -8,18 +8,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// writing has a group that reads t and writes to u, with these keys.
-func writing(keys string) string {
-	return inCluster("{brokers: 3}") + "  - {name: u, partitions: 1, replication_factor: 1}\nproducers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]\n" +
+// scenarioWithGroupKeys returns a scenario with topics t and u, and a group that consumes t and has
+// the given extra keys.
+func scenarioWithGroupKeys(keys string) string {
+	return scenarioWithCluster("{brokers: 3}") + "  - {name: u, partitions: 1, replication_factor: 1}\nproducers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]\n" +
 		"consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}, " + keys + "}]\n"
 }
 
-// TestDeliveries: a group says by itself what it promises, or its framework does.
-func TestDeliveries(t *testing.T) {
+// The delivery guarantee comes from the group's delivery key or from its processing.guarantee
+// setting.
+func TestResolvesDeliveryGuarantee(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]struct {
-		delivery scenario.Delivery
-		every    time.Duration // between two commits of what it writes
+		delivery       scenario.Delivery
+		commitInterval time.Duration // time between transaction commits
 	}{
 		"forward: u":                                                  {},
 		"forward: u, delivery: at_least_once":                         {},
@@ -28,17 +30,17 @@ func TestDeliveries(t *testing.T) {
 		"forward: u, config: {processing.guarantee: exactly_once_v2}": {scenario.ExactlyOnce, 100 * time.Millisecond},
 		"forward: u, config: {processing.guarantee: exactly_once_v2, auto.commit.interval.ms: 2000}": {scenario.ExactlyOnce, 2 * time.Second},
 		"forward: u, framework: spring, delivery: exactly_once":                                      {scenario.ExactlyOnce, 100 * time.Millisecond},
-		"config: {processing.guarantee: exactly_once_v2}":                                            {}, // with a warning: it writes nothing
+		"config: {processing.guarantee: exactly_once_v2}":                                            {}, // ignored with a warning, because the group forwards nothing
 	} {
-		g := &mustParse(t, writing(keys)).Groups[0]
-		if g.Delivery != want.delivery || g.Writer != nil && g.Writer.CommitEvery != want.every {
+		g := &mustParse(t, scenarioWithGroupKeys(keys)).Groups[0]
+		if g.Delivery != want.delivery || g.Writer != nil && g.Writer.CommitEvery != want.commitInterval {
 			t.Errorf("%s: delivery %d, %+v", keys, g.Delivery, g.Writer)
 		}
 	}
 }
 
-// TestGuaranteesThatAreSimulatedOtherwise are said with what is simulated.
-func TestGuaranteesThatAreSimulatedOtherwise(t *testing.T) {
+// If processing.guarantee cannot be applied, the warning states what is simulated instead.
+func TestWarnsAboutIgnoredProcessingGuarantee(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
 		"config: {processing.guarantee: exactly_once_v2}":                   "add forward: TOPIC",
@@ -47,20 +49,19 @@ func TestGuaranteesThatAreSimulatedOtherwise(t *testing.T) {
 		"forward: u, config: {processing.guarantee: exactly_once_v2}":       "",
 		"forward: u, config: {processing.guarantee: at_least_once}":         "",
 	} {
-		said := ""
-		for _, w := range mustParse(t, writing(keys)).Warnings {
+		messages := ""
+		for _, w := range mustParse(t, scenarioWithGroupKeys(keys)).Warnings {
 			if strings.Contains(w.Message, "processing.guarantee") {
-				said += w.Message
+				messages += w.Message
 			}
 		}
-		if !strings.Contains(said, want) || want == "" && said != "" {
-			t.Errorf("%s: %q", keys, said)
+		if !strings.Contains(messages, want) || want == "" && messages != "" {
+			t.Errorf("%s: %q", keys, messages)
 		}
 	}
 }
 
-// TestDeliveriesThatCannotBe are refused with what to change.
-func TestDeliveriesThatCannotBe(t *testing.T) {
+func TestRejectsConflictingDeliverySettings(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
 		"delivery: exactly_once": "add forward: TOPIC",
@@ -68,11 +69,11 @@ func TestDeliveriesThatCannotBe(t *testing.T) {
 		"delivery: at_least_once, commit: before_processing":          "remove one of them",
 		"delivery: at_most_once, commit: after_processing":            "before records are processed",
 	} {
-		if _, problems := Scenario("a.yaml", []byte(writing(keys)), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
+		if _, problems := Scenario("a.yaml", []byte(scenarioWithGroupKeys(keys)), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
 			t.Errorf("%s: %v", keys, problems)
 		}
 	}
-	if day := mustParse(t, writing("forward: u, delivery: exactly_once")).UnsupportedBy(scenario.FlowPlane); len(day) != 1 || !strings.Contains(day[0].Message, "exactly once") {
-		t.Errorf("a day says %v", day)
+	if flowUnsupported := mustParse(t, scenarioWithGroupKeys("forward: u, delivery: exactly_once")).UnsupportedBy(scenario.FlowModel); len(flowUnsupported) != 1 || !strings.Contains(flowUnsupported[0].Message, "exactly once") {
+		t.Errorf("a day says %v", flowUnsupported)
 	}
 }

@@ -11,74 +11,77 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// divertsFailedRecords says whether such a group puts records somewhere else than where it would forward them to.
-func divertsFailedRecords(f *scenario.Failing) bool {
+// divertsFailedRecords reports whether failed records go to a retry topic or a dead letter topic.
+func divertsFailedRecords(f *scenario.ProcessingFailures) bool {
 	return f != nil && (f.Then == scenario.DeadLetter || f.Then == scenario.RetryTopic || f.Last == scenario.DeadLetter)
 }
 
-// unsupported notes that the file needs what nobody built yet.
-func (s *resolver) unsupported(at *node, what string) {
-	s.unsupportedBy(diag.AllPlanes, at, "not yet supported: "+what)
+// markUnsupported records that the scenario uses a feature that no model implements.
+func (s *resolver) markUnsupported(n *node, feature string) {
+	s.markUnsupportedBy(diag.AllModels, n, "not yet supported: "+feature)
 }
 
-// onlyFlow notes that the file needs what a day alone can do.
-func (s *resolver) onlyFlow(at *node, what string) {
-	s.unsupportedBy(scenario.BatchPlane, at, "not yet supported by the batch plane: "+what)
+// requireFlowModel records that the scenario uses a feature that the batch model does not
+// implement.
+func (s *resolver) requireFlowModel(n *node, feature string) {
+	s.markUnsupportedBy(scenario.BatchModel, n, "not yet supported by the batch plane: "+feature)
 }
 
-// onlyBatch notes that the file needs what no day can do.
-func (s *resolver) onlyBatch(at *node, what string) {
-	s.unsupportedBy(scenario.FlowPlane, at, "not yet supported: a day with "+what+"; simulate a few minutes with --plane batch")
+// requireBatchModel records that the scenario uses a feature that the flow model does not
+// implement.
+func (s *resolver) requireBatchModel(n *node, feature string) {
+	s.markUnsupportedBy(scenario.FlowModel, n, "not yet supported: a day with "+feature+"; simulate a few minutes with --plane batch")
 }
 
-func (s *resolver) unsupportedBy(planes scenario.Plane, at *node, what string) {
-	if s.again(at.at, "%s", []any{what}) {
+func (s *resolver) markUnsupportedBy(models scenario.ModelSet, n *node, feature string) {
+	if s.isDuplicate(n.pos, "%s", []any{feature}) {
 		return
 	}
-	r := reader{file: s.reader.file, named: s.named}
-	r.problem(at.at, "%s", what)
+	r := parser{file: s.parser.file, importedFileNames: s.importedFileNames}
+	r.errorf(n.pos, "%s", feature)
 	for _, p := range r.problems {
-		p.Planes = planes
+		p.Planes = models
 		s.spec.Unsupported = append(s.spec.Unsupported, p)
 	}
 }
 
-// listUnsupported finds what the language has and the models do not run yet. What one of
-// them learns is not unsupported any more, but onlyFlow; what both know is deleted here.
-func (s *resolver) listUnsupported() {
+// collectUnsupported records the valid features of the scenario that a model cannot simulate yet.
+// When a model gains a feature, narrow its check here; when all models have it, delete the check.
+func (s *resolver) collectUnsupported() {
 	f := s.file
 	if len(s.spec.Clusters) > 1 {
-		s.onlyFlow(f.clusters.node, "more than one cluster in a run")
+		s.requireFlowModel(f.clusters.node, "more than one cluster in a run")
 	}
-	for i := range f.producers.is {
-		s.producerUnsupported(&s.spec.Producers[i], &f.producers.is[i].is)
-		s.quotaUnsupported(&s.spec.Producers[i], f.producers.is[i].node)
+	for i := range f.producers.val {
+		s.checkProducerSupport(&s.spec.Producers[i], &f.producers.val[i].val)
+		s.checkQuotaSupport(&s.spec.Producers[i], f.producers.val[i].node)
 	}
 	for i := range s.spec.Faults {
-		s.faultUnsupported(&s.spec.Faults[i], &f.faults.is[i].is)
+		s.checkFaultSupport(&s.spec.Faults[i], &f.faults.val[i].val)
 	}
-	for i := range f.consumers.is {
-		s.groupUnsupported(&s.spec.Groups[i], &f.consumers.is[i].is)
-		s.nodesUnsupported(i, &f.consumers.is[i].is)
+	for i := range f.consumers.val {
+		s.checkGroupSupport(&s.spec.Groups[i], &f.consumers.val[i].val)
+		s.checkNodePoolSupport(i, &f.consumers.val[i].val)
 	}
-	if callsAtPeak(s.spec) > mostCallsOfADay {
-		s.onlyBatch(f.services.node, "services that get more than "+quantity.FormatInt(mostCallsOfADay)+" calls a second (divide instances and rates alike)")
+	if peakCallRate(s.spec) > maxFlowModelCallRate {
+		s.requireBatchModel(f.services.node, "services that get more than "+quantity.FormatInt(maxFlowModelCallRate)+" calls a second (divide instances and rates alike)")
 	}
 	for i := range s.spec.Clusters {
 		if s.spec.Clusters[i].Operator != nil {
-			s.onlyBatch(s.fileOfCluster(i).is.operator.node, "an operator")
+			s.requireBatchModel(s.rawClusterAt(i).val.operator.node, "an operator")
 		}
 	}
-	slices.SortStableFunc(s.spec.Unsupported, inFile)
+	slices.SortStableFunc(s.spec.Unsupported, compareByPosition)
 }
 
-// mostCallsOfADay is how many a second services may get in a day, which simulates some minutes of them one by one.
-const mostCallsOfADay = 250_000
+// maxFlowModelCallRate is the most service calls per second that the flow model supports, because
+// it simulates several minutes of calls individually.
+const maxFlowModelCallRate = 250_000
 
-// callsAtPeak is how many calls a second all services get, if all loads have their peak together.
-func callsAtPeak(s *scenario.Spec) (all float64) {
-	add := func(c *scenario.Curve, called ...int) {
-		for _, n := range s.CallsBehind(called...) {
+// peakCallRate returns the total service calls per second if all loads peak at the same time.
+func peakCallRate(s *scenario.Spec) (all float64) {
+	add := func(c *scenario.RateCurve, called ...int) {
+		for _, n := range s.CallFanOut(called...) {
 			all += n * maxCurveRate(c)
 		}
 	}
@@ -95,8 +98,9 @@ func callsAtPeak(s *scenario.Spec) (all float64) {
 	return all
 }
 
-// maxCurveRate is a rate that a curve does not exceed, unless its bursts overlap.
-func maxCurveRate(c *scenario.Curve) float64 {
+// maxCurveRate returns an upper bound on the rate of a curve, assuming that its bursts do not
+// overlap.
+func maxCurveRate(c *scenario.RateCurve) float64 {
 	peak, burst := c.Peak, 1.0
 	for _, p := range c.Points {
 		peak = max(peak, p.Rate)
@@ -107,54 +111,54 @@ func maxCurveRate(c *scenario.Curve) float64 {
 	return float64(peak) * burst
 }
 
-func (s *resolver) producerUnsupported(p *scenario.Producer, f *fileProducer) {
+func (s *resolver) checkProducerSupport(p *scenario.Producer, f *rawProducer) {
 	if len(p.Topics) > 1 {
-		s.onlyFlow(f.topics.node, "a producer that writes to several topics; write one for each")
+		s.requireFlowModel(f.topics.node, "a producer that writes to several topics; write one for each")
 	}
-	if f.standby.given() {
-		s.onlyFlow(f.standby.node, "a standby")
+	if f.standby.isSet() {
+		s.requireFlowModel(f.standby.node, "a standby")
 	}
 	if p.Arrivals == scenario.AfterAck {
-		s.onlyBatch(f.arrivals.node, "producers that wait for each acknowledgement (after_ack)")
+		s.requireBatchModel(f.arrivals.node, "producers that wait for each acknowledgement (after_ack)")
 	}
 }
 
-func (s *resolver) groupUnsupported(g *scenario.Group, f *fileConsumer) {
-	if a := &f.autoscaler.is; a.kind.known && !a.of.Runs() {
-		s.unsupported(a.kind.node, "an autoscaler of kind "+a.kind.is+"; use threshold, target_tracking or keda")
+func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
+	if a := &f.autoscaler.val; a.kind.valid && !a.kindInfo.IsImplemented() {
+		s.markUnsupported(a.kind.node, "an autoscaler of kind "+a.kind.val+"; use threshold, target_tracking or keda")
 	}
-	if f.state.given() {
-		s.onlyFlow(f.state.node, "a group with state")
+	if f.state.isSet() {
+		s.requireFlowModel(f.state.node, "a group with state")
 	}
-	if p := &f.processing.is; p.failures.given() || !g.Processing.Failing.Insists() {
-		s.onlyBatch(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "records whose processing fails")
+	if p := &f.processing.val; p.failures.isSet() || !g.Processing.Failing.RetriesCallsForever() {
+		s.requireBatchModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "records whose processing fails")
 	}
-	if slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(s.spec.PublishersBehind(to)) > 0 }) {
-		s.onlyBatch(f.processing.is.calls.node, "a group that calls a service that publishes")
+	if slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(s.spec.ReachablePublishers(to)) > 0 }) {
+		s.requireBatchModel(f.processing.val.calls.node, "a group that calls a service that publishes")
 	}
 	if divertsFailedRecords(g.Processing.Failing) && g.Forward != nil {
-		s.unsupported(f.forward.is.topic.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
+		s.markUnsupported(f.forward.val.topic.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
 	}
-	if f.delivery.is == scenario.ExactlyOnce {
-		s.onlyBatch(f.delivery.node, "a group that processes exactly once")
+	if f.delivery.val == scenario.ExactlyOnce {
+		s.requireBatchModel(f.delivery.node, "a group that processes exactly once")
 	}
 }
 
-func (s *resolver) faultUnsupported(f *scenario.Fault, from *fileFault) {
+func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
 	if f.Kind == scenario.ServiceCrash && f.Target.Kind == scenario.TargetService && s.spec.Services[f.Target.Service].Publishes != nil {
-		s.onlyBatch(from.kind.node, "the crash of a service that publishes")
+		s.requireBatchModel(raw.kind.node, "the crash of a service that publishes")
 	}
 	switch {
 	case f.Process != nil:
 		if n := expectedFaultCount(s.spec, f); n > maxRandomFaults {
-			s.unsupported(from.process.node, fmt.Sprintf("a random fault that comes about %s times in a run; at most %s are drawn, so make the times between failures longer",
+			s.markUnsupported(raw.process.node, fmt.Sprintf("a random fault that comes about %s times in a run; at most %s are drawn, so make the times between failures longer",
 				quantity.FormatInt(int64(min(n, math.MaxInt32))), quantity.FormatInt(maxRandomFaults)))
 		}
 	case f.Protocol != 0:
-		s.onlyBatch(from.protocol.node, "a group that migrates to another protocol")
+		s.requireBatchModel(raw.protocol.node, "a group that migrates to another protocol")
 	case f.Kind == scenario.Evacuation:
-		s.onlyFlow(from.kind.node, "an evacuation")
+		s.requireFlowModel(raw.kind.node, "an evacuation")
 	case slices.ContainsFunc(slices.Concat(f.Between[0], f.Between[1]), targetsAllMembers):
-		s.unsupported(from.between.node, "all members of a group as a target; write a fault for each, as in member 1 of GROUP")
+		s.markUnsupported(raw.networkSides.node, "all members of a group as a target; write a fault for each, as in member 1 of GROUP")
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A password may stand anywhere in a scenario, in its files and in overrides, and is seen
-// nowhere. What is shown instead means the same.
-func TestPasswordsAreNotShown(t *testing.T) {
+// A password anywhere in a scenario, its files or its overrides must never appear in the output.
+// The redacted text must give the same hash.
+func TestPasswordsAreRedacted(t *testing.T) {
 	t.Parallel()
 	const jaas = `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="swordfish";`
 	for name, config := range map[string]string{
@@ -29,24 +29,24 @@ func TestPasswordsAreNotShown(t *testing.T) {
 		"in a comment":     "\n      # ssl.key.password: swordfish\n      acks: all",
 		"in a properties":  "{file: x}",
 	} {
-		source := strings.Replace(small, "topic: my-events,", "topic: my-events, config: "+config+",", 1)
+		source := strings.Replace(smallScenario, "topic: my-events,", "topic: my-events, config: "+config+",", 1)
 		if strings.HasPrefix(config, "\n") {
-			source = strings.Replace(small, "{name: app, topic: my-events, rate: 10/s, record_size: 1 KiB}",
+			source = strings.Replace(smallScenario, "{name: app, topic: my-events, rate: 10/s, record_size: 1 KiB}",
 				"name: app\n    topic: my-events\n    rate: 10/s\n    record_size: 1 KiB\n    config:"+config, 1)
 		}
-		spec, problems := withFiles(source, map[string]string{"x": "acks=all\nsasl.jaas.config=" + jaas})
+		spec, problems := parseWithFiles(source, map[string]string{"x": "acks=all\nsasl.jaas.config=" + jaas})
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", name, problems)
 			continue
 		}
-		if said := fmt.Sprintf("%+v", *spec); strings.Contains(said, "fish") {
+		if dump := fmt.Sprintf("%+v", *spec); strings.Contains(dump, "fish") {
 			t.Errorf("%s: the Spec has the password: %s", name, spec.Text)
 		}
 		if lines := strings.Count(source, "\n"); strings.Count(spec.Text, "\n") != lines {
 			t.Errorf("%s: the text had %d lines:\n%s", name, lines, spec.Text)
 		}
-		again, problems := Scenario("again.yaml", []byte(spec.Text), Options{ReadFile: ReadFiles(spec.Files)})
-		if len(problems) > 0 || again.SHA256 != spec.SHA256 {
+		reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{ReadFile: ReadFiles(spec.Files)})
+		if len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 			t.Errorf("%s: what is shown means something else: %v\n%s", name, problems, spec.Text)
 		}
 		broken := strings.Replace(source, "acks: all", "acks: 7", 1)
@@ -57,43 +57,44 @@ func TestPasswordsAreNotShown(t *testing.T) {
 	}
 }
 
-// A file with passwords is often called by them. What is wrong in it is still told.
-func TestMistakesInFilesCalledSecrets(t *testing.T) {
+// Files that contain passwords often have names such as secrets.properties. Their error messages
+// must still be shown.
+func TestErrorsInFilesNamedSecretAreNotRedacted(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"secrets.properties", "conf/credentials.properties", "kafka-secrets"} {
-		source := clusterWith("file: " + name)
-		_, problems := withFiles(source, map[string]string{name: "ssl.key.password=swordfish\nmin.insync.replicas=two"})
+		source := scenarioWithClusterConfig("file: " + name)
+		_, problems := parseWithFiles(source, map[string]string{name: "ssl.key.password=swordfish\nmin.insync.replicas=two"})
 		text := RenderProblems([]byte(source), problems)
 		if !strings.Contains(text, name+`:2: min.insync.replicas: "two" is not a whole number`) || strings.Contains(text, "swordfish") {
 			t.Errorf("the message is\n%s", text)
 		}
-		_, problems = withFiles(source, nil)
+		_, problems = parseWithFiles(source, nil)
 		if text := RenderProblems([]byte(source), problems); !strings.Contains(text, "there is no "+name) {
 			t.Errorf("the message is\n%s", text)
 		}
 	}
 }
 
-func TestPasswordsOfOverridesAreNotShown(t *testing.T) {
+func TestPasswordsInOverridesAreRedacted(t *testing.T) {
 	t.Parallel()
 	set := []scenario.Override{
 		{Path: "producers.app.config.ssl.key.password", Value: "swordfish"},
 		{Path: "consumers.readers.config", Value: `{sasl.jaas.config: "password=swordfish", max.poll.records: 5}`},
 		{Path: "producers.app.config.acks", Value: "1"},
 	}
-	spec, problems := Scenario("test.yaml", []byte(small), Options{Overrides: set})
+	spec, problems := Scenario("test.yaml", []byte(smallScenario), Options{Overrides: set})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if said := fmt.Sprintf("%+v", *spec); strings.Contains(said, "swordfish") {
+	if dump := fmt.Sprintf("%+v", *spec); strings.Contains(dump, "swordfish") {
 		t.Errorf("the Spec has the password: %+v", spec.Overrides)
 	}
-	if again, problems := Scenario("test.yaml", []byte(spec.Text), Options{Overrides: spec.Overrides}); len(problems) > 0 || again.SHA256 != spec.SHA256 {
+	if reparsed, problems := Scenario("test.yaml", []byte(spec.Text), Options{Overrides: spec.Overrides}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 		t.Errorf("what is shown means something else: %v", problems)
 	}
 	for _, source := range []string{
-		strings.Replace(small, "{brokers: 3,", "{config: \"ssl.key.password=swordfish\", brokers: 3,", 1), // no map
-		strings.Replace(small, "{brokers: 3,", "{config: {ssl.key.password: swordfish, brokers: 3,", 1),   // no YAML
+		strings.Replace(smallScenario, "{brokers: 3,", "{config: \"ssl.key.password=swordfish\", brokers: 3,", 1), // config is not a map
+		strings.Replace(smallScenario, "{brokers: 3,", "{config: {ssl.key.password: swordfish, brokers: 3,", 1),   // the file is not valid YAML
 	} {
 		_, problems := Scenario("test.yaml", []byte(source), Options{})
 		if text := RenderProblems([]byte(source), problems); len(problems) == 0 || strings.Contains(text, "swordfish") {
@@ -102,15 +103,16 @@ func TestPasswordsOfOverridesAreNotShown(t *testing.T) {
 	}
 }
 
-// A hardware profile has no use for a password, and may be broken where one was pasted into it.
-func TestPasswordsOfBrokenProfilesAreNotShown(t *testing.T) {
+// A password pasted into a hardware profile by mistake can make it invalid, and must not appear in
+// the error.
+func TestPasswordsInInvalidProfilesAreRedacted(t *testing.T) {
 	t.Parallel()
 	for _, broken := range []string{
 		"cores: 4\nssl.key.password: \"trout\\salmon\"\n",
 		"cores: 4\nssl.key.password: trout: 3\n",
 		"cores: 4\nssl.key.password: [trout\n",
 	} {
-		for _, source := range []string{broken, inUTF16(broken, binary.LittleEndian), inUTF16(broken, binary.BigEndian)} {
+		for _, source := range []string{broken, encodeUTF16(broken, binary.LittleEndian), encodeUTF16(broken, binary.BigEndian)} {
 			_, _, problems := ParseHardware("machine.yaml", []byte(source))
 			text := RenderProblems([]byte(source), problems)
 			if !strings.Contains(text, "not YAML") || strings.Contains(text, "trout") || strings.Contains(text, "'s'") {

@@ -8,101 +8,103 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// consumedTopics says of each topic whether a group reads it.
+// consumedTopics reports, for each topic, whether any group consumes it.
 func consumedTopics(s *scenario.Spec) []bool {
-	read := make([]bool, len(s.Topics))
+	consumed := make([]bool, len(s.Topics))
 	for i := range s.Groups {
 		for _, t := range s.Groups[i].Topics {
-			read[t] = true
+			consumed[t] = true
 		}
 	}
-	return read
+	return consumed
 }
 
-// listWarnings finds what is valid and hardly meant, from the scenario alone. What only a run
-// shows is a warning of its replications.
-func (s *resolver) listWarnings() {
+// collectWarnings warns about input that is valid but probably unintended. Warnings that depend on
+// simulation results are produced by the models.
+func (s *resolver) collectWarnings() {
 	for i := range s.spec.Clusters {
-		f := s.fileOfCluster(i)
-		s.warnOfQuorum(&s.spec.Clusters[i], f)
-		s.warnOfTimers(&s.spec.Clusters[i], f.node.at)
-		s.warnOfOffsetsTopic(i, f)
-		s.warnOfCredit(i, f.node.at)
-		s.warnOfThrottles(i)
-		s.warnOfFullDisks(i, f.node.at)
+		f := s.rawClusterAt(i)
+		s.warnAboutQuorumPlacement(&s.spec.Clusters[i], f)
+		s.warnAboutConflictingTimeouts(&s.spec.Clusters[i], f.node.pos)
+		s.warnAboutOffsetsTopic(i, f)
+		s.warnAboutBurstCredit(i, f.node.pos)
+		s.warnAboutThrottles(i)
+		s.warnAboutFullDisks(i, f.node.pos)
 	}
-	read := consumedTopics(s.spec)
+	consumed := consumedTopics(s.spec)
 	for i := range s.spec.Producers {
-		s.warnOfProducer(&s.spec.Producers[i], &s.file.producers.is[i])
-		s.warnOfRate(&s.spec.Producers[i], &s.file.producers.is[i].is)
-		s.warnOfStandby(&s.spec.Producers[i], &s.file.producers.is[i].is, read)
+		s.warnAboutProducer(&s.spec.Producers[i], &s.file.producers.val[i])
+		s.warnAboutRateUnit(&s.spec.Producers[i], &s.file.producers.val[i].val)
+		s.warnAboutStandby(&s.spec.Producers[i], &s.file.producers.val[i].val, consumed)
 	}
 	for i := range s.spec.Groups {
-		s.warnOfConsumer(&s.spec.Groups[i], &s.file.consumers.is[i])
-		s.warnOfWriter(&s.spec.Groups[i], &s.file.consumers.is[i])
-		s.warnOfStreams(&s.spec.Groups[i], s.file.consumers.is[i].node.at)
-		s.warnOfAutoscaler(&s.spec.Groups[i], &s.file.consumers.is[i].is.autoscaler.is)
+		s.warnAboutConsumer(&s.spec.Groups[i], &s.file.consumers.val[i])
+		s.warnAboutForwarding(&s.spec.Groups[i], &s.file.consumers.val[i])
+		s.warnAboutStreamsSettings(&s.spec.Groups[i], s.file.consumers.val[i].node.pos)
+		s.warnAboutAutoscaler(&s.spec.Groups[i], &s.file.consumers.val[i].val.autoscaler.val)
 	}
 	for i := range s.spec.Faults {
-		s.warnOfDeploy(&s.spec.Faults[i], s.file.faults.is[i].node.at)
-		s.warnOfForgottenOffsets(&s.spec.Faults[i], s.file.faults.is[i].node.at)
-		s.warnOfLastingChange(&s.spec.Faults[i], s.file.faults.is[i].node.at)
-		s.warnOfClientLinks(&s.spec.Faults[i], s.file.faults.is[i].node.at)
-		s.warnOfSharedDisk(&s.spec.Faults[i], s.file.faults.is[i].node.at)
+		s.warnAboutSlowRollingRestart(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
+		s.warnAboutExpiredOffsets(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
+		s.warnAboutConfigChangeDuration(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
+		s.warnAboutServiceNetworkFault(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
+		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 	}
-	s.warnOfQuotas()
-	s.warnOfClocks()
-	s.warnOfVerdicts()
-	s.warnOfRareFaults()
-	slices.SortStableFunc(s.spec.Warnings, inFile)
+	s.warnAboutUnusedQuotas()
+	s.warnAboutTraceStartTimes()
+	s.warnAboutVacuousObjectives()
+	s.warnAboutRareFaults()
+	slices.SortStableFunc(s.spec.Warnings, compareByPosition)
 }
 
-// warn notes a warning: a sentence that says what happens and what to do.
-func (s *resolver) warn(at place, format string, args ...any) {
-	if s.again(at, format, args) {
+// warn records a warning. The message should state what happens and how to fix it.
+func (s *resolver) warn(pos position, format string, args ...any) {
+	if s.isDuplicate(pos, format, args) {
 		return
 	}
-	r := reader{file: s.reader.file, named: s.named}
-	r.problem(at, format, args...)
+	r := parser{file: s.parser.file, importedFileNames: s.importedFileNames}
+	r.errorf(pos, format, args...)
 	s.spec.Warnings = append(s.spec.Warnings, r.problems...)
 }
 
-// doubt is a warning that the files may mean something else than what is simulated.
-func (s *resolver) doubt(at place, format string, args ...any) {
+// warnCaveat records a caveat: a warning, printed before the results, that the simulation may
+// differ from what the files specify.
+func (s *resolver) warnCaveat(pos position, format string, args ...any) {
 	before := len(s.spec.Warnings)
-	s.warn(at, format, args...)
+	s.warn(pos, format, args...)
 	for i := range s.spec.Warnings[before:] {
 		s.spec.Warnings[before+i].Doubt = true
 	}
 }
 
-// warnOfQuorum warns of a rack without which the controllers have no majority. A single
-// controller is a choice, and where no rack is lost nothing follows from where it stands.
-func (s *resolver) warnOfQuorum(c *scenario.Cluster, f *value[fileCluster]) {
-	racks, voters := c.AllRacks(), c.Voters()
+// warnAboutQuorumPlacement warns if the loss of one rack would leave the controllers without a
+// majority. A single controller is assumed to be deliberate, unless the scenario has a rack_loss
+// fault.
+func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[rawCluster]) {
+	racks, voters := c.AllRacks(), c.VoterCount()
 	if len(racks) < 2 || voters == 1 && !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
 		return
 	}
-	at := f.node.at
-	for _, n := range []*node{f.is.controllers.node, f.is.controllerList.node} {
+	pos := f.node.pos
+	for _, n := range []*node{f.val.controllers.node, f.val.controllerList.node} {
 		if n != nil {
-			at = n.at
+			pos = n.pos
 		}
 	}
 	for _, rack := range c.VoterRacks() {
-		if lost := c.VotersIn(rack); 2*(voters-lost) <= voters && rack != "" {
+		if lost := c.VoterCountInRack(rack); 2*(voters-lost) <= voters && rack != "" {
 			gone := "the only controller goes"
 			if voters > 1 {
 				gone = fmt.Sprintf("%d of %d controllers go", lost, voters)
 			}
-			s.warn(at, "if rack %s is lost, %s with it, and no leader is elected until it is back; %s", rack, gone, quorumCure(c, racks))
+			s.warn(pos, "if rack %s is lost, %s with it, and no leader is elected until it is back; %s", rack, gone, suggestQuorumFix(c, racks))
 			return
 		}
 	}
 }
 
-// quorumCure places controllers so that each rack can be lost.
-func quorumCure(c *scenario.Cluster, racks []string) string {
+// suggestQuorumFix suggests a controller placement that survives the loss of any rack.
+func suggestQuorumFix(c *scenario.Cluster, racks []string) string {
 	if len(c.Racks()) >= 3 {
 		return "write controllers: 3, which stand in three racks"
 	}

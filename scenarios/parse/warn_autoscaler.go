@@ -10,128 +10,132 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// warnOfAutoscaler warns of what scales a group otherwise than its author is likely to think.
-func (s *resolver) warnOfAutoscaler(g *scenario.Group, f *fileAutoscaler) {
+// warnAboutAutoscaler warns about autoscaler settings that probably do not behave as intended.
+func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	for _, n := range f.notes {
-		s.warn(n.at, "%s", n.text)
+		s.warn(n.pos, "%s", n.text)
 	}
-	if g.Autoscaler == nil || !f.kind.known {
+	if g.Autoscaler == nil || !f.kind.valid {
 		return
 	}
 	if topic := f.topic; topic != "" && slices.ContainsFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].Name != topic }) {
-		tell := s.warn
-		if len(g.Topics) > 1 { // else it may have another name here
-			tell = s.doubt
+		report := s.warn
+		if len(g.Topics) > 1 { // a single topic may simply have another name in the scenario
+			report = s.warnCaveat
 		}
-		tell(f.from.node.at, "the file counts the lag of topic %s alone; here that of all topics counts that the group reads", topic)
+		report(f.from.node.pos, "the file counts the lag of topic %s alone; here that of all topics counts that the group reads", topic)
 	}
 	if name := "scale_to_zero_on_invalid_offset"; g.Members == 0 && g.Autoscaler.Flags[name] {
-		s.warn(f.at(name), "%s: the group begins without members and without a committed offset, which counts as no lag, so that it never starts; write members: 1 in the group, or leave this out", name)
+		s.warn(f.keyPosition(name), "%s: the group begins without members and without a committed offset, which counts as no lag, so that it never starts; write members: 1 in the group, or leave this out", name)
 	}
-	s.warnOfPartitions(g, f)
-	s.warnOfRest(g, f)
-	s.warnOfSaturation(g, f)
-	s.warnOfTotals(g.Autoscaler, f)
+	s.warnAboutPartitionLimit(g, f)
+	s.warnAboutIdleLag(g, f)
+	s.warnAboutMetricSaturation(g, f)
+	s.warnAboutUnstableMetric(g.Autoscaler, f)
 }
 
-// warnOfTotals warns of members that are multiplied by a lag that they do not share: it stays as it
-// is when some are added, and goes when they have caught up.
-func (s *resolver) warnOfTotals(a *autoscale.Config, f *fileAutoscaler) {
-	whose := map[string]string{
+// warnAboutUnstableMetric warns if the autoscaler scales the member count in proportion to a lag
+// that is not per member. Such a lag does not drop when members are added, only when they catch up,
+// so the group oscillates.
+func (s *resolver) warnAboutUnstableMetric(a *autoscale.Config, f *rawAutoscaler) {
+	description := map[string]string{
 		"lag": "the lag of the whole group", "total_lag": "the lag of the whole group", "max_lag": "the lag of the worst partition",
 		"average_lag": "the lag of a partition", "lag_time": "the age of the oldest record",
 	}[a.Metric]
-	multiplied := a.Kind == "target_tracking" && a.Metric != "lag" || a.Kind == "hpa" && (a.Words["metric_type"] == "value" || !a.DividesUnasked() && a.Words["metric_type"] == "")
-	if whose == "" || !multiplied {
+	multiplied := a.Kind == "target_tracking" && a.Metric != "lag" || a.Kind == "hpa" && (a.Words["metric_type"] == "value" || !a.DefaultsToAverageValue() && a.Words["metric_type"] == "")
+	if description == "" || !multiplied {
 		return
 	}
-	s.warn(f.at("target"), "this cannot settle: %s is no smaller for more members, so that some are added again and again while it is above its target, and removed when it has gone; follow what one member has, such as its lag, its records_per_second or its cpu", whose)
+	s.warn(f.keyPosition("target"), "this cannot settle: %s is no smaller for more members, so that some are added again and again while it is above its target, and removed when it has gone; follow what one member has, such as its lag, its records_per_second or its cpu", description)
 }
 
-// warnOfPartitions warns of members that no partition is left for, and of partitions that
-// never get a member of their own.
-func (s *resolver) warnOfPartitions(g *scenario.Group, f *fileAutoscaler) {
+// warnAboutPartitionLimit warns if the autoscaler can add members that get no partition, or if it
+// stops before each partition has its own member.
+func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) {
 	a := g.Autoscaler
-	all, largest := s.partitionsOf(g)
-	usable, most := all, a.Max
+	all, largest := s.partitionCounts(g)
+	usable, maxMembers := all, a.Max
 	if g.Config.Assignor == scenario.RangeAssignor {
-		usable = largest // each topic begins with the first member
+		usable = largest // the range assignor starts each topic at the first member
 	}
-	if boundByPartitions(a) {
-		most = min(most, all)
+	if isCappedByPartitions(a) {
+		maxMembers = min(maxMembers, all)
 	}
-	if useful := g.PodsFor(usable); most > useful {
-		s.warn(f.at("max"), "%s are more than the %s that the group can spread over them, so that %d of them would have nothing to do; write max: %d",
-			g.Size(most), quantity.FormatCount(usable, "partition"), most-useful, useful)
+	if useful := g.PodsFor(usable); maxMembers > useful {
+		s.warn(f.keyPosition("max"), "%s are more than the %s that the group can spread over them, so that %d of them would have nothing to do; write max: %d",
+			g.FormatSize(maxMembers), quantity.FormatCount(usable, "partition"), maxMembers-useful, useful)
 	}
-	if !boundByPartitions(a) || a.Behavior == nil {
+	if !isCappedByPartitions(a) || a.Behavior == nil {
 		return
 	}
-	// KEDA reports no more lag than thresholds for all partitions, so that the ratio that the
-	// HPA sees is all/n.
+	// KEDA caps the reported lag at the threshold times the partition count, so with n members the
+	// HPA sees a ratio of at most partitions/n.
 	tolerance := a.Behavior.Up.Tolerance
-	if short := int(math.Ceil(float64(all) / (1 + tolerance))); short < min(g.PodsFor(all), a.Max) {
-		s.warn(f.at("behavior"), "however much waits, the group may stop growing at %s for %s: with a behavior block a tolerance of %s %% is too coarse for the last ones; write tolerance: %.2g in its scaleUp, or leave the block out",
-			g.Size(short), quantity.FormatCount(all, "partition"), quantity.FormatNumber(tolerance*100), math.Floor(100/float64(all))/100)
+	if stallSize := int(math.Ceil(float64(all) / (1 + tolerance))); stallSize < min(g.PodsFor(all), a.Max) {
+		s.warn(f.keyPosition("behavior"), "however much waits, the group may stop growing at %s for %s: with a behavior block a tolerance of %s %% is too coarse for the last ones; write tolerance: %.2g in its scaleUp, or leave the block out",
+			g.FormatSize(stallSize), quantity.FormatCount(all, "partition"), quantity.FormatNumber(tolerance*100), math.Floor(100/float64(all))/100)
 	}
 }
 
-// boundByPartitions reports whether an autoscaler asks for no more members than there are partitions,
-// as KEDA does where it reads the lag itself.
-func boundByPartitions(a *autoscale.Config) bool {
+// isCappedByPartitions reports whether an autoscaler never requests more members than there are
+// partitions, like KEDA with a kafka trigger.
+func isCappedByPartitions(a *autoscale.Config) bool {
 	return a.Kind == "keda" && a.Metric == "lag" && !a.Flags["allow_idle_consumers"]
 }
 
-// partitionsOf is how many partitions a group reads, and how many of them the largest topic has.
-func (s *resolver) partitionsOf(g *scenario.Group) (all, largest int) {
+// partitionCounts returns the total number of partitions that a group consumes, and the number in
+// its largest topic.
+func (s *resolver) partitionCounts(g *scenario.Group) (all, largest int) {
 	for _, t := range g.Topics {
 		all, largest = all+s.spec.Topics[t].Partitions, max(largest, s.spec.Topics[t].Partitions)
 	}
 	return all, largest
 }
 
-// warnOfRest warns of a threshold that the lag of a group at rest reaches: what it has not
-// committed yet is on average that of half a commit interval.
-func (s *resolver) warnOfRest(g *scenario.Group, f *fileAutoscaler) {
+// warnAboutIdleLag warns if a group that keeps up still exceeds the lag threshold. On average, its
+// uncommitted records amount to half a commit interval.
+func (s *resolver) warnAboutIdleLag(g *scenario.Group, f *rawAutoscaler) {
 	a := g.Autoscaler
-	name, threshold := a.Wanted()
-	every := g.Config.AutoCommitInterval
+	name, threshold := a.TargetSetting()
+	commitInterval := g.Config.AutoCommitInterval
 	if g.State != nil {
-		every = g.State.Checkpoint
+		commitInterval = g.State.Checkpoint
 	}
-	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.Commit != scenario.CommitAfterProcessing || g.Processing.Takes() == 0 {
+	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.Commit != scenario.CommitAfterProcessing || g.Processing.TotalTime() == 0 {
 		return
 	}
-	able := float64(g.Processing.Threads*g.PerPod()) / g.Processing.Takes().Seconds()
-	rate := s.lowestRate(g)
-	waits := rate * every.Seconds() / 2
-	most := float64(a.Max)
-	if all, _ := s.partitionsOf(g); boundByPartitions(a) {
-		most = min(most, float64(all))
+	capacity := float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTime().Seconds()
+	rate := s.minGroupInputRate(g)
+	uncommitted := rate * commitInterval.Seconds() / 2
+	maxMembers := float64(a.Max)
+	if all, _ := s.partitionCounts(g); isCappedByPartitions(a) {
+		maxMembers = min(maxMembers, float64(all))
 	}
-	if waits/threshold < most || rate/able > most/2 {
+	if uncommitted/threshold < maxMembers || rate/capacity > maxMembers/2 {
 		return
 	}
-	const load = 0.7 // of a member, at which it is to be
-	s.warn(f.at(name), "%s: a group that keeps up is at its most members all the same: it commits every %s, so that %s records seem to wait when none does; for a member that processes %s/s write %s or more",
-		name, quantity.FormatDuration(every), quantity.FormatInt(int64(waits)), quantity.FormatInt(int64(able)), quantity.FormatInt(int64(math.Ceil(load*able*every.Seconds()/2))))
+	const load = 0.7 // recommended utilization of a member
+	s.warn(f.keyPosition(name), "%s: a group that keeps up is at its most members all the same: it commits every %s, so that %s records seem to wait when none does; for a member that processes %s/s write %s or more",
+		name, quantity.FormatDuration(commitInterval), quantity.FormatInt(int64(uncommitted)), quantity.FormatInt(int64(capacity)), quantity.FormatInt(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
 }
 
-// minProducerRate is how many records a second a group gets when it gets the fewest.
-func (s *resolver) lowestRate(g *scenario.Group) float64 {
+// minGroupInputRate returns the lowest rate, in records per second, at which a group receives
+// records.
+func (s *resolver) minGroupInputRate(g *scenario.Group) float64 {
 	sum := 0.0
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		for _, t := range p.Writes() {
+		for _, t := range p.TopicIndexes() {
 			if slices.Contains(g.Topics, t) {
-				sum += minProducerRate(p) / float64(len(p.Writes()))
+				sum += minProducerRate(p) / float64(len(p.TopicIndexes()))
 			}
 		}
 	}
 	return sum
 }
 
-// minProducerRate is what a producer offers at least. Of one that waits for its answers nobody knows it.
+// minProducerRate returns a producer's lowest rate in records per second. It is 0 for a producer
+// that waits for each acknowledgement, whose rate is not known in advance.
 func minProducerRate(p *scenario.Producer) float64 {
 	if p.Arrivals == scenario.AfterAck {
 		return 0
@@ -139,7 +143,7 @@ func minProducerRate(p *scenario.Producer) float64 {
 	return minCurveRate(&p.Rate)
 }
 
-func minCurveRate(c *scenario.Curve) float64 {
+func minCurveRate(c *scenario.RateCurve) float64 {
 	switch c.Shape {
 	case scenario.DiurnalRate:
 		return float64(c.Trough) * min(1, c.Weekend)
@@ -154,46 +158,46 @@ func minCurveRate(c *scenario.Curve) float64 {
 	return float64(c.Peak)
 }
 
-// warnOfSaturation warns of a target that a member cannot go far beyond: what it shows says
-// then that it has enough to do, and not how much more there is.
-func (s *resolver) warnOfSaturation(g *scenario.Group, f *fileAutoscaler) {
+// warnAboutMetricSaturation warns if the target is close to or above what a fully busy member
+// reports. Such a metric shows that members are saturated, but not by how much.
+func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler) {
 	a := g.Autoscaler
-	able, unit := 1.0, "%"
-	if shows, known := a.Parameters["busy_shows"]; known {
-		able = shows
+	capacity, unit := 1.0, "%"
+	if busyUtilization, known := a.Parameters["busy_shows"]; known {
+		capacity = busyUtilization
 	}
-	if a.Metric == "records_per_second" && g.Processing.Takes() > 0 {
-		able, unit = float64(g.Processing.Threads*g.PerPod())*float64(time.Second)/float64(g.Processing.Takes()), "/s"
+	if a.Metric == "records_per_second" && g.Processing.TotalTime() > 0 {
+		capacity, unit = float64(g.Processing.Threads*g.ConsumersPerPod())*float64(time.Second)/float64(g.Processing.TotalTime()), "/s"
 	} else if a.Metric != "cpu" {
 		return
 	}
-	name, target, reach := "target", a.Target, a.Target
+	name, target, trigger := "target", a.Target, a.Target
 	switch a.Kind {
 	case "threshold":
 		name, target = "scale_up_above", a.Parameters["scale_up_above"]
-		reach = target
+		trigger = target
 	case "hpa":
-		reach = target * (1 + a.Parameters["tolerance"])
+		trigger = target * (1 + a.Parameters["tolerance"])
 		if a.Behavior != nil {
-			reach = target * (1 + a.Behavior.Up.Tolerance)
+			trigger = target * (1 + a.Behavior.Up.Tolerance)
 		}
 	}
-	spelled := func(v float64) string {
+	format := func(v float64) string {
 		if unit == "%" {
 			return quantity.FormatInt(int64(v*100)) + " %"
 		}
 		return quantity.FormatInt(int64(v)) + unit
 	}
 	const (
-		slow  = 1.2 // a step of less than a fifth
-		right = 0.7 // of what a member can do
+		minGrowthFactor = 1.2 // warn if a step adds less than 20 % of the members
+		recommendedLoad = 0.7 // fraction of a member's capacity
 	)
 	switch {
 	case target == 0:
-	case able <= reach:
-		s.warn(f.at(name), "%s: no member is ever added: one that has all it can do shows %s at most; write %s, or follow lag", name, spelled(able), spelled(right*able))
-	case a.Kind != "threshold" && able/target < slow:
-		s.warn(f.at(name), "%s: a member that has all it can do shows %s at most, however much waits: each change adds %.0f %% of the members at most, and a sudden load is met late; write %s or less, or follow lag",
-			name, spelled(able), (able/target-1)*100, spelled(right*able))
+	case capacity <= trigger:
+		s.warn(f.keyPosition(name), "%s: no member is ever added: one that has all it can do shows %s at most; write %s, or follow lag", name, format(capacity), format(recommendedLoad*capacity))
+	case a.Kind != "threshold" && capacity/target < minGrowthFactor:
+		s.warn(f.keyPosition(name), "%s: a member that has all it can do shows %s at most, however much waits: each change adds %.0f %% of the members at most, and a sudden load is met late; write %s or less, or follow lag",
+			name, format(capacity), (capacity/target-1)*100, format(recommendedLoad*capacity))
 	}
 }

@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// busy is a group of up to 100 members that could do 2500/s each, and gets 100,000/s.
-const busy = `scenario: busy
+// highLoadScenario has 100 partitions that receive 100,000 records per second, and a group whose
+// members can each process 2,500 per second.
+const highLoadScenario = `scenario: busy
 duration: 1 min
 cluster: {brokers: 3}
 topics:
@@ -17,10 +18,11 @@ consumers:
   - {group: readers, topics: [events], processing: {time: 0.4 ms}, autoscaler: {kind: fixed, min: 50}}
 `
 
-func TestTrapsOfAutoscalers(t *testing.T) {
+func TestWarnsAboutAutoscalerMisconfigurations(t *testing.T) {
 	t.Parallel()
 	for autoscaler, want := range map[string]string{
-		// 100,000/s · 5 s / 2; 0.7 · 2500/s · 2.5 s (O6).
+		// The uncommitted lag is 100,000/s · 5 s / 2, and the suggested threshold is 0.7 · 2500/s ·
+		// 2.5 s (O6).
 		"{kind: keda, lag_threshold: 10}":                                                                           "250,000 records seem to wait when none does; for a member that processes 2,500/s write 4,375 or more",
 		"{kind: keda, lag_threshold: 5000}":                                                                         "",
 		"{kind: keda, lag_threshold: 5000, scale_to_zero_on_invalid_offset: true}":                                  "so that it never starts",
@@ -42,15 +44,15 @@ func TestTrapsOfAutoscalers(t *testing.T) {
 		"{kind: hpa, metric: cpu, target: 95 %, max: 100}":                                                          "no member is ever added: one that has all it can do shows 100 % at most; write 70 %",
 		"{kind: threshold, metric: records_per_second, scale_up_above: 2600/s, scale_down_below: 1000/s, max: 100}": "no member is ever added",
 	} {
-		var said []string
-		for _, w := range mustParse(t, busy, "consumers.readers.autoscaler="+autoscaler).Warnings {
-			said = append(said, w.Message)
+		var messages []string
+		for _, w := range mustParse(t, highLoadScenario, "consumers.readers.autoscaler="+autoscaler).Warnings {
+			messages = append(messages, w.Message)
 		}
 		switch {
-		case want == "" && len(said) > 0, want != "" && len(said) != 1:
-			t.Errorf("%s: %d warnings: %s", autoscaler, len(said), strings.Join(said, "\n"))
-		case want != "" && !strings.Contains(said[0], want):
-			t.Errorf("%s: %s; want %q in it", autoscaler, said[0], want)
+		case want == "" && len(messages) > 0, want != "" && len(messages) != 1:
+			t.Errorf("%s: %d warnings: %s", autoscaler, len(messages), strings.Join(messages, "\n"))
+		case want != "" && !strings.Contains(messages[0], want):
+			t.Errorf("%s: %s; want %q in it", autoscaler, messages[0], want)
 		}
 	}
 }

@@ -6,10 +6,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestWarningOfGroupsThatReadNothing: only the batch plane knows them, and other settings cure them.
-func TestWarningOfGroupsThatReadNothing(t *testing.T) {
+// Settings that prevent a group from consuming cause a warning, and only the batch model supports
+// them.
+func TestWarnsAboutGroupsThatCannotConsume(t *testing.T) {
 	t.Parallel()
-	source := inCluster("{brokers: 3}") + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]\n" +
+	source := scenarioWithCluster("{brokers: 3}") + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]\n" +
 		"consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}}]\n"
 	for config, warned := range map[string]bool{
 		"{auto.offset.reset: none}": true, "{auto.offset.reset: latest}": false,
@@ -17,7 +18,7 @@ func TestWarningOfGroupsThatReadNothing(t *testing.T) {
 		"{fetch.max.wait.ms: 30000}": false,
 	} {
 		s := mustParse(t, source, "consumers.g.config="+config)
-		if got := len(s.Warnings) == 1 && len(s.UnsupportedBy(scenario.FlowPlane)) == 1; got != warned || len(s.UnsupportedBy(scenario.BatchPlane)) > 0 {
+		if got := len(s.Warnings) == 1 && len(s.UnsupportedBy(scenario.FlowModel)) == 1; got != warned || len(s.UnsupportedBy(scenario.BatchModel)) > 0 {
 			t.Errorf("%s: warnings %+v, unsupported %+v, want one of each: %v", config, s.Warnings, s.Unsupported, warned)
 		}
 	}

@@ -8,10 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// warnOfCredit warns of a load that brokers carry only while they have burst credit. What
-// exceeds it at a peak alone is for the run to show, which spends and saves credit.
-func (s *resolver) warnOfCredit(cluster int, at place) {
-	l := s.steadyLoad(cluster)
+// warnAboutBurstCredit warns if the brokers can carry even the lowest load only while they have
+// burst credit. Temporary peaks are left to the simulation, which tracks the credit.
+func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
+	l := s.minBrokerThroughput(cluster)
 	seen := make(map[*scenario.Hardware]bool)
 	for i := range s.spec.Clusters[cluster].Brokers {
 		h := s.spec.Clusters[cluster].Brokers[i].Hardware
@@ -31,33 +31,34 @@ func (s *resolver) warnOfCredit(cluster int, at place) {
 			if r.needs <= float64(r.sustained) || r.needs > float64(r.burst) {
 				continue
 			}
-			lasts := r.credit.Minutes() * float64(r.burst-r.sustained) / (r.needs - float64(r.sustained))
-			s.warn(at, "the load lives on burst credit: it needs %.0f MB/s of each broker's %s, which sustains %.0f MB/s; that holds for about %.0f min; add brokers, or take larger ones",
-				r.needs/1e6, r.name, float64(r.sustained)/1e6, math.Round(lasts))
+			minutes := r.credit.Minutes() * float64(r.burst-r.sustained) / (r.needs - float64(r.sustained))
+			s.warn(pos, "the load lives on burst credit: it needs %.0f MB/s of each broker's %s, which sustains %.0f MB/s; that holds for about %.0f min; add brokers, or take larger ones",
+				r.needs/1e6, r.name, float64(r.sustained)/1e6, math.Round(minutes))
 			return
 		}
 	}
 }
 
-// A steadyLoad is what each broker of a cluster receives and sends, in bytes/s, if all of them
-// have the same part.
-type steadyLoad struct{ in, out float64 }
+// brokerThroughput is the inbound and outbound traffic of one broker in bytes per second, assuming
+// an even distribution.
+type brokerThroughput struct{ in, out float64 }
 
-// steadyLoad is that of producers at their lowest rates: each record is written to all its
-// replicas, and sent to all followers and groups (AWS, as models/plan has it).
-func (s *resolver) steadyLoad(cluster int) steadyLoad {
+// minBrokerThroughput returns the traffic per broker when all producers are at their lowest rate.
+// Each record is written to all replicas, and sent to all followers and groups (AWS's sizing
+// formula, as in models/plan).
+func (s *resolver) minBrokerThroughput(cluster int) brokerThroughput {
 	groups := make([]int, len(s.spec.Topics))
 	for i := range s.spec.Groups {
 		for _, t := range s.spec.Groups[i].Topics {
 			groups[t]++
 		}
 	}
-	var l steadyLoad
+	var l brokerThroughput
 	brokers := float64(len(s.spec.Clusters[cluster].Brokers))
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		bytes := minProducerRate(p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio / float64(len(p.Writes())) / brokers
-		for _, t := range p.Writes() {
+		bytes := minProducerRate(p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio / float64(len(p.TopicIndexes())) / brokers
+		for _, t := range p.TopicIndexes() {
 			if topic := &s.spec.Topics[t]; topic.Cluster == cluster {
 				l.in += bytes * float64(topic.ReplicationFactor)
 				l.out += bytes * float64(topic.ReplicationFactor-1+groups[t])

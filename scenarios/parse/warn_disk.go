@@ -6,16 +6,17 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// peakDiskUsage is the most bytes that one replica occupies after it has received rate bytes per second for the
-// given time. Deleted segments stay on the disk for file.delete.delay.ms, so the disk holds the log as it was that
-// long ago and everything written since.
-func peakDiskUsage(s *scenario.Spec, topic int, rate float64, since time.Duration) float64 {
-	delay := min(since, s.Topics[topic].Config.FileDeleteDelay)
-	return s.Keeps(topic, rate, since-delay, 1) + rate*delay.Seconds()
+// peakDiskUsage returns the most bytes that one replica occupies after receiving rate bytes per
+// second for the given time. Deleted segments stay on disk for file.delete.delay.ms, so the disk
+// holds the log as it was that long ago plus everything written since.
+func peakDiskUsage(s *scenario.Spec, topic int, rate float64, elapsed time.Duration) float64 {
+	delay := min(elapsed, s.Topics[topic].Config.FileDeleteDelay)
+	return s.RetainedBytes(topic, rate, elapsed-delay, 1) + rate*delay.Seconds()
 }
 
-// warnOfSharedDisk warns of one broker's slow disk that all of them have, as containers on one machine do.
-func (s *resolver) warnOfSharedDisk(f *scenario.Fault, at place) {
+// warnAboutSharedDisk warns if a slow_disk fault on one broker affects others because they share a
+// disk, as containers on one host do.
+func (s *resolver) warnAboutSharedDisk(f *scenario.Fault, pos position) {
 	if f.Kind != scenario.SlowDisk || f.Target.Kind == scenario.TargetEach {
 		return
 	}
@@ -26,7 +27,7 @@ func (s *resolver) warnOfSharedDisk(f *scenario.Fault, at place) {
 		}
 	}
 	if sharers > 1 {
-		s.doubt(at, "the slow disk slows %d brokers, as their hardware (%s) has one disk for all of them; if each has its own, write disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
+		s.warnCaveat(pos, "the slow disk slows %d brokers, as their hardware (%s) has one disk for all of them; if each has its own, write disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
 			sharers, s.spec.Clusters[f.Target.Cluster].Brokers[0].Hardware.Name)
 	}
 }

@@ -31,7 +31,7 @@ consumers:
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if got := strings.Join(spec.Doubts(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+		if got := strings.Join(spec.AmbiguityWarnings(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: warnings %q, want %q", added, got, want)
 		}
 	}

@@ -8,9 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestWarningOfRecordsThatNoBrokerTakes: what the warning says to set ends it, and a
-// record that fits once it is compressed needs none.
-func TestWarningOfRecordsThatNoBrokerTakes(t *testing.T) {
+// The suggested setting removes the warning, and a record that fits after compression causes none.
+func TestWarnsAboutRecordsAboveMaxMessageBytes(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: large
 duration: 10 s
@@ -18,19 +17,19 @@ cluster: {brokers: 3}
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 2000000 B, client: java, config: {max.request.size: 4000000}}]
 `
-	refused := mustParse(t, source)
-	if len(refused.UnsupportedBy(scenario.FlowPlane)) != 1 || len(refused.UnsupportedBy(scenario.BatchPlane)) > 0 {
-		t.Errorf("only a day would count them as written: %+v", refused.Unsupported)
+	oversized := mustParse(t, source)
+	if len(oversized.UnsupportedBy(scenario.FlowModel)) != 1 || len(oversized.UnsupportedBy(scenario.BatchModel)) > 0 {
+		t.Errorf("only a day would count them as written: %+v", oversized.Unsupported)
 	}
-	warnings := refused.Warnings
+	warnings := oversized.Warnings
 	if len(warnings) != 1 || warnings[0].Line != 5 || !strings.Contains(warnings[0].Message, "to 2000061 or more") {
 		t.Errorf("warnings %+v", warnings)
 	}
-	for _, cure := range []string{
+	for _, fix := range []string{
 		"topics.t.config.max.message.bytes=2000061", "cluster.config.message.max.bytes=2000061", "producers.p.config.compression.type=zstd",
 	} {
-		if s := mustParse(t, source, cure); len(s.Warnings)+len(s.Unsupported) > 0 {
-			t.Errorf("with %s: %+v %+v", cure, s.Warnings, s.Unsupported)
+		if s := mustParse(t, source, fix); len(s.Warnings)+len(s.Unsupported) > 0 {
+			t.Errorf("with %s: %+v %+v", fix, s.Warnings, s.Unsupported)
 		}
 	}
 	if warnings := mustParse(t, source, "producers.p.record_size=1 KiB", "producers.p.config.transactional.id=a").Warnings; len(warnings) != 1 || !strings.Contains(warnings[0].Message, "100 ms") {
@@ -38,21 +37,22 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 2000000 B, client: java,
 	}
 }
 
-// TestWarningOfTheTransactionLog: what the warning says to set ends it.
-func TestWarningOfTheTransactionLog(t *testing.T) {
+// The suggested replication factor for __transaction_state removes the warning, and so does a third
+// broker.
+func TestWarnsAboutTooFewBrokersForTransactionLog(t *testing.T) {
 	t.Parallel()
-	source := inCluster("{brokers: 2}") + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, config: {transactional.id: a}}]\n"
-	const cure = "transaction.state.log.replication.factor"
+	source := scenarioWithCluster("{brokers: 2}") + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, config: {transactional.id: a}}]\n"
+	const fix = "transaction.state.log.replication.factor"
 	warned := func(sets ...string) bool {
-		return slices.ContainsFunc(mustParse(t, source, sets...).Warnings, func(w scenario.Problem) bool { return strings.Contains(w.Message, "set "+cure+": 2 in") })
+		return slices.ContainsFunc(mustParse(t, source, sets...).Warnings, func(w scenario.Problem) bool { return strings.Contains(w.Message, "set "+fix+": 2 in") })
 	}
-	if !warned() || warned("cluster.config."+cure+"=2") || warned("cluster.brokers=3") {
-		t.Errorf("warned of two brokers: %v, cured: %v, of three: %v", warned(), warned("cluster.config."+cure+"=2"), warned("cluster.brokers=3"))
+	if !warned() || warned("cluster.config."+fix+"=2") || warned("cluster.brokers=3") {
+		t.Errorf("warned of two brokers: %v, cured: %v, of three: %v", warned(), warned("cluster.config."+fix+"=2"), warned("cluster.brokers=3"))
 	}
 }
 
-// TestWarningOfTheTransactionTimeout covers producers and the groups that write in transactions.
-func TestWarningOfTheTransactionTimeout(t *testing.T) {
+// The transaction timeout warning applies to both producers and exactly-once groups.
+func TestWarnsAboutTransactionTimeout(t *testing.T) {
 	t.Parallel()
 	const source = `scenario: timeouts
 duration: 10 s

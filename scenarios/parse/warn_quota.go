@@ -5,15 +5,16 @@ import (
 	"strings"
 )
 
-// warnOfQuotas warns of quotas that hold nobody back, as they are for another kind of client or for nobody.
-func (s *resolver) warnOfQuotas() {
+// warnAboutUnusedQuotas warns about quotas that have no effect, because they are set on the wrong
+// type of client or no client uses them.
+func (s *resolver) warnAboutUnusedQuotas() {
 	used := false
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
 		if q := &p.Config.Quota; strings.HasPrefix(q.Of, "user ") {
 			used = true
 		} else if q.Fetch > 0 {
-			s.doubt(s.file.producers.is[i].node.at, "producer %s fetches nothing, so consumer_byte_rate limits nothing there; write it in the config of a group", p.Name)
+			s.warnCaveat(s.file.producers.val[i].node.pos, "producer %s fetches nothing, so consumer_byte_rate limits nothing there; write it in the config of a group", p.Name)
 		}
 	}
 	for i := range s.spec.Groups {
@@ -21,10 +22,10 @@ func (s *resolver) warnOfQuotas() {
 		if q := &g.Config.Quota; strings.HasPrefix(q.Of, "user ") {
 			used = true
 		} else if q.Produce > 0 && g.Writer == nil && g.Processing.Failing == nil {
-			s.doubt(s.file.consumers.is[i].node.at, "group %s writes nothing, so producer_byte_rate limits nothing there; write it in the config of a producer", g.Name)
+			s.warnCaveat(s.file.consumers.val[i].node.pos, "group %s writes nothing, so producer_byte_rate limits nothing there; write it in the config of a producer", g.Name)
 		}
 	}
-	if limited := slices.IndexFunc(s.userNames, func(name string) bool { q := s.quotas[name]; return q.Writes() || q.Reads() }); !used && limited >= 0 {
-		s.doubt(s.file.users.node.at, "no producer and no group has a user with quotas, so these limit nothing; write user: %s in those that log in as it", s.userNames[limited])
+	if limited := slices.IndexFunc(s.userNames, func(name string) bool { q := s.userQuotas[name]; return q.LimitsProducers() || q.LimitsConsumers() }); !used && limited >= 0 {
+		s.warnCaveat(s.file.users.node.pos, "no producer and no group has a user with quotas, so these limit nothing; write user: %s in those that log in as it", s.userNames[limited])
 	}
 }

@@ -1,13 +1,14 @@
 package parse
 
-// warnOfServices warns of what a file says of services and has no effect.
-func (s *resolver) warnOfServices() {
+// warnAboutServices warns about services that are never called and retry buffers that are never
+// used.
+func (s *resolver) warnAboutServices() {
 	var called []int
 	for i := range s.spec.Requests {
 		q := &s.spec.Requests[i]
 		called = append(called, q.To)
-		if f := &s.file.requests.is[i].is; f.buffer.given() && (q.Retries == 0 || q.Backoff == 0) {
-			s.warn(f.buffer.node.at, "buffer of %s holds nothing: it is for requests that wait for a retry, and none does without both retries and backoff", q.Name)
+		if f := &s.file.requests.val[i].val; f.buffer.isSet() && (q.Retries == 0 || q.Backoff == 0) {
+			s.warn(f.buffer.node.pos, "buffer of %s holds nothing: it is for requests that wait for a retry, and none does without both retries and backoff", q.Name)
 		}
 	}
 	for g := range s.spec.Groups {
@@ -16,9 +17,9 @@ func (s *resolver) warnOfServices() {
 	if len(s.spec.Services) == 0 {
 		return
 	}
-	for i, calls := range s.spec.CallsBehind(called...) {
+	for i, calls := range s.spec.CallFanOut(called...) {
 		if calls == 0 {
-			s.warn(s.file.services.is[i].at, "nobody calls the service %s; name it in the calls of a service or of a group, or add requests to it", s.spec.Services[i].Name)
+			s.warn(s.file.services.val[i].pos, "nobody calls the service %s; name it in the calls of a service or of a group, or add requests to it", s.spec.Services[i].Name)
 		}
 	}
 }

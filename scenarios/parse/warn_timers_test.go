@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTimersThatUndoEachOther(t *testing.T) {
+func TestWarnsAboutConflictingTimeouts(t *testing.T) {
 	t.Parallel()
 	for config, want := range map[string]string{
 		"controllers: 3, config: {controller.quorum.fetch.timeout.ms: 300}":                                         "on Kafka another controller is elected all the time",
@@ -15,7 +15,7 @@ func TestTimersThatUndoEachOther(t *testing.T) {
 		"config: {replica.fetch.wait.max.ms: 20000}":                                                                "",
 		"config: {replica.fetch.min.bytes: 1000, replica.fetch.wait.max.ms: 20000, replica.lag.time.max.ms: 60000}": "",
 	} {
-		warnings := mustParse(t, inCluster("{brokers: 3, "+config+"}")).Warnings
+		warnings := mustParse(t, scenarioWithCluster("{brokers: 3, "+config+"}")).Warnings
 		if want == "" && len(warnings) > 0 || want != "" && (len(warnings) != 1 || !warnings[0].Doubt || !strings.Contains(warnings[0].Message, want)) {
 			t.Errorf("%s: %+v, want %q", config, warnings, want)
 		}

@@ -9,47 +9,51 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// addedLists are what another file can add to a scenario.
-func addedLists() []string { return []string{"topics", "producers", "consumers", "users"} }
+// addableListKeys returns the top-level lists that another file can add to a scenario.
+func addableListKeys() []string { return []string{"topics", "producers", "consumers", "users"} }
 
-// add appends the topics and clients of another file to those of a scenario. The rest of a whole scenario is left out.
-func (r *reader) add(root *node, added *scenario.File) {
-	inner := &reader{file: added.Name}
-	more := loadYAML(inner, []byte(added.Text), place{})
+// mergeAddedFile appends the topics, clients and users of another file to the scenario. Other
+// scenario keys in that file are ignored.
+func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
+	inner := &parser{file: added.Name}
+	extra := loadYAML(inner, []byte(added.Text), position{})
 	r.problems = append(r.problems, inner.problems...)
-	if more == nil {
+	if extra == nil {
 		return
 	}
-	more.placeIn(added.Name)
-	some := false
-	for _, e := range more.entries {
-		switch own := root.get(e.key); {
-		case !slices.Contains(addedLists(), e.key):
-			if !slices.ContainsFunc(scenarioShape(&fileScenario{}).fields, func(f field) bool { return f.key == e.key }) {
-				r.problem(e.at, "%s", kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.key), e.key, addedLists()))
+	extra.markFromFile(added.Name)
+	addedAny := false
+	for _, e := range extra.entries {
+		switch existing := root.get(e.key); {
+		case !slices.Contains(addableListKeys(), e.key):
+			if !slices.ContainsFunc(scenarioSchema(&rawScenario{}).fields, func(f mapField) bool { return f.key == e.key }) {
+				r.errorf(e.pos, "%s", kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.key), e.key, addableListKeys()))
 			}
 		case e.value.kind != listNode:
-			r.problem(e.at, "%s is %s; it must be a list, as in a scenario", e.key, e.value.noun())
-		case own == nil:
-			root.entries, some = append(root.entries, e), true
+			r.errorf(e.pos, "%s is %s; it must be a list, as in a scenario", e.key, e.value.describe())
+		case existing == nil:
+			root.entries, addedAny = append(root.entries, e), true
 		default:
-			own.kind, own.items, some = listNode, append(own.items, e.value.items...), true
+			existing.kind, existing.items, addedAny = listNode, append(existing.items, e.value.items...), true
 		}
 	}
-	if !some && len(r.problems) == 0 {
-		r.problem(more.at, "there is nothing to add; write topics, producers or consumers as in a scenario")
+	if !addedAny && len(r.problems) == 0 {
+		r.errorf(extra.pos, "there is nothing to add; write topics, producers or consumers as in a scenario")
 	}
 }
 
-// placeIn says of all values that they stand in another file than the scenario.
-func (n *node) placeIn(name string) {
-	within := func(at place) place { return place{within: fmt.Sprintf("%s:%d:%d", name, at.line, at.column)} }
-	n.at = within(n.at)
+// markFromFile marks n and all its descendants as coming from the named file instead of the
+// scenario.
+func (n *node) markFromFile(name string) {
+	relocate := func(pos position) position {
+		return position{importedFrom: fmt.Sprintf("%s:%d:%d", name, pos.line, pos.column)}
+	}
+	n.pos = relocate(n.pos)
 	for _, item := range n.items {
-		item.placeIn(name)
+		item.markFromFile(name)
 	}
 	for i := range n.entries {
-		n.entries[i].at = within(n.entries[i].at)
-		n.entries[i].value.placeIn(name)
+		n.entries[i].pos = relocate(n.entries[i].pos)
+		n.entries[i].value.markFromFile(name)
 	}
 }

@@ -9,44 +9,44 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// loadYAML reads source into nodes. Where it reports problems there may be no
-// tree. All nodes of an override's value stand at the override's place.
-func loadYAML(r *reader, source []byte, at place) *node {
-	root, problems := yamltree.Read(source, diag.IsSecret(string(yamltree.Plain(source))))
-	r.misread(problems, at)
+// loadYAML parses source into a tree of nodes. It may return nil if it reports problems. If pos
+// belongs to an override, all nodes get that position.
+func loadYAML(r *parser, source []byte, pos position) *node {
+	root, problems := yamltree.Read(source, diag.IsSecret(string(yamltree.NormalizeText(source))))
+	r.reportSyntaxErrors(problems, pos)
 	if root == nil {
 		return nil
 	}
-	return nodeOf(root, at)
+	return convertNode(root, pos)
 }
 
-// misread reports what is wrong with the text itself.
-func (r *reader) misread(problems []yamltree.Problem, at place) {
+// reportSyntaxErrors reports the problems that the YAML parser found.
+func (r *parser) reportSyntaxErrors(problems []yamltree.Problem, pos position) {
 	for _, p := range problems {
-		r.problem(at.or(p.Place), "%s", p.Message)
+		r.errorf(pos.overrideOr(p.Position), "%s", p.Message)
 	}
 }
 
-// or is p if that is an override's, else a place in the file.
-func (p place) or(within yamltree.Place) place {
+// overrideOr returns p if it belongs to an override, and otherwise the position filePos.
+func (p position) overrideOr(filePos yamltree.Position) position {
 	if p.override != "" {
 		return p
 	}
-	return place{line: within.Line, column: within.Column}
+	return position{line: filePos.Line, column: filePos.Column}
 }
 
-func nodeOf(from *yamltree.Node, at place) *node {
-	n := &node{kind: from.Kind, at: at.or(from.Place), text: from.Text, quoted: from.Quoted}
+func convertNode(from *yamltree.Node, pos position) *node {
+	n := &node{kind: from.Kind, pos: pos.overrideOr(from.Position), text: from.Text, quoted: from.Quoted}
 	for _, item := range from.Items {
-		n.items = append(n.items, nodeOf(item, at))
+		n.items = append(n.items, convertNode(item, pos))
 	}
 	for _, e := range from.Entries {
-		n.entries = append(n.entries, entry{key: e.Key, at: at.or(e.Place), value: nodeOf(e.Value, at)})
+		n.entries = append(n.entries, mapEntry{key: e.Key, pos: pos.overrideOr(e.Position), value: convertNode(e.Value, pos)})
 	}
 	return n
 }
 
-// The kinds of nodes.
+// The kinds of YAML nodes.
 const (
 	emptyNode  = yamltree.Empty
 	scalarNode = yamltree.Scalar
@@ -54,37 +54,37 @@ const (
 	mapNode    = yamltree.Map
 )
 
-// A node is a value of a file or of an override, with its place. Text is as
-// written, without quotes.
+// A node is a YAML value from a file or an override, with its position. Its text does not include
+// quotes.
 type node struct {
-	kind    yamltree.Kind
-	at      place
-	text    string
-	quoted  bool // 'text' or "text" or a block of text: never a number or a flag
-	items   []*node
-	entries []entry
-	own     []ownCopy          // of an entry with a count: those that overrides have changed
-	used    bool               // somebody asked for it: the rest of a manifest is not kept
-	others  []scenario.Setting // of a config: what it says beside the settings that the models use
+	kind                yamltree.Kind
+	pos                 position
+	text                string
+	quoted              bool // quoted or block text, which is never a number or a boolean
+	items               []*node
+	entries             []mapEntry
+	overriddenInstances []overriddenInstance // for an entry with a count: the instances that overrides have changed
+	used                bool                 // the value has been read; unread parts of a manifest are not stored
+	extraSettings       []scenario.Setting   // for a config: map, the settings that the models do not use directly
 }
 
-// An entry is a key of a map and its value.
-type entry struct {
+// A mapEntry is a key and its value in a YAML map.
+type mapEntry struct {
 	key   string
-	at    place
+	pos   position
 	value *node
 }
 
-// A place is where something was written: in the file, or in an override.
-type place struct {
-	line, column int    // from 1; line is -n in the n-th override
-	override     string // the override's path; "" in the file
-	within       string // the place in another file, which the scenario names here
-	by           string // the framework that gives it by itself; "": it was written
-	alike        bool   // it stands for several entries, whose common problems are one
+// A position is where a value was written: in the scenario file, an imported file or an override.
+type position struct {
+	line, column int    // 1-based; line is -n for the n-th override
+	override     string // path of the override; "" for a position in a file
+	importedFrom string // position in the imported file; line and column then locate the reference to that file
+	framework    string // framework that supplies the value as a default; "" if it is explicit
+	repeated     bool   // inside an entry with a count, whose problems are reported only once
 }
 
-// get returns the value of a key, nil without one.
+// get returns the value of a key and marks it as used. It returns nil if the key is absent.
 func (n *node) get(key string) *node {
 	for _, e := range n.entries {
 		if e.key == key {
@@ -95,8 +95,8 @@ func (n *node) get(key string) *node {
 	return nil
 }
 
-// noun says what kind of value a node is.
-func (n *node) noun() string {
+// describe returns a description of the node for messages, such as "a list".
+func (n *node) describe() string {
 	switch n.kind {
 	case emptyNode:
 		return "empty"
@@ -110,8 +110,8 @@ func (n *node) noun() string {
 	panic("scenarios: a node without a kind")
 }
 
-// where says in words where a place is.
-func (p place) where() string {
+// describe returns the position as a phrase for messages, such as "in line 3".
+func (p position) describe() string {
 	if p.override != "" {
 		return "in --set " + p.override
 	}

@@ -11,11 +11,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// ParseOverride reads PATH=VALUE. The path goes down from the file's own keys;
-// entries of lists are named, or numbered from 0: producers.playback.instances,
-// faults.0.at. Below config, client_options and hardware the rest is one key,
-// dots and all: topics.events.config.min.insync.replicas. A value that begins
-// with [ or { is YAML, any other is taken as it is.
+// ParseOverride parses PATH=VALUE. The path starts at the top-level keys of the file. List entries
+// are selected by name or by 0-based index, as in producers.playback.instances or faults.0.at.
+// Below config, client_options and hardware, the rest of the path is a single key, as in
+// topics.events.config.min.insync.replicas. A value that starts with [ or { is parsed as YAML; any
+// other value is taken literally.
 func ParseOverride(text string) (scenario.Override, error) {
 	path, v, ok := strings.Cut(text, "=")
 	path, v = strings.TrimSpace(path), strings.TrimSpace(v)
@@ -30,49 +30,49 @@ func ParseOverride(text string) (scenario.Override, error) {
 	return scenario.Override{Path: path, Value: v}, nil
 }
 
-// applyAll makes the overrides' changes to the tree: first those of what is written, then
-// those of single ones among entries that are alike, which start from what these have become.
-func (r *reader) applyAll(root *node) {
-	var single []int
+// applyOverrides applies all overrides to the tree. Overrides of a single instance of an entry with
+// a count are applied last, so that they build on the overrides of the whole entry.
+func (r *parser) applyOverrides(root *node) {
+	var deferred []int
 	for i := range r.overrides {
-		if r.overrides[i].Path != scenario.AddAlerts && r.apply(root, i, false) {
-			single = append(single, i)
+		if r.overrides[i].Path != scenario.AddAlertsPath && r.applyOverride(root, i, false) {
+			deferred = append(deferred, i)
 		}
 	}
-	for _, i := range single {
-		r.apply(root, i, true)
+	for _, i := range deferred {
+		r.applyOverride(root, i, true)
 	}
 }
 
-// apply makes the i-th override's change to the tree. Where that is one of the entries that
-// an entry with a count stands for it says so, and does nothing unless single is set.
-func (r *reader) apply(root *node, i int, single bool) bool {
+// applyOverride applies override i to the tree. If it targets a single instance of an entry with a
+// count and allowInstance is false, it changes nothing and returns true.
+func (r *parser) applyOverride(root *node, i int, allowInstance bool) bool {
 	o := r.overrides[i]
-	at := place{line: -i - 1, override: o.Path}
-	replacement := r.overrideValue(o, at)
+	pos := position{line: -i - 1, override: o.Path}
+	replacement := r.parseOverrideValue(o, pos)
 	if replacement == nil {
 		return false
 	}
 	if o.Path == "" || strings.HasPrefix(o.Path, ".") || strings.HasSuffix(o.Path, ".") || strings.Contains(o.Path, "..") {
-		r.problem(at, "the path has an empty part; write it as in producers.playback.config.acks")
+		r.errorf(pos, "the path has an empty part; write it as in producers.playback.config.acks")
 		return false
 	}
-	w := walk{r: r, root: root, at: at, single: single}
+	w := overrideWalker{r: r, root: root, pos: pos, allowInstance: allowInstance}
 	w.set(root, o.Path, replacement)
-	return w.later
+	return w.deferred
 }
 
-// overrideValue makes a node of the value.
-func (r *reader) overrideValue(o scenario.Override, at place) *node {
+// parseOverrideValue converts the value of an override to a node.
+func (r *parser) parseOverrideValue(o scenario.Override, pos position) *node {
 	if strings.HasPrefix(o.Value, "[") || strings.HasPrefix(o.Value, "{") {
-		return loadYAML(r, []byte(o.Value), at)
+		return loadYAML(r, []byte(o.Value), pos)
 	}
 	before := len(r.problems)
-	r.misread(yamltree.Scan([]byte(o.Value)), at)
+	r.reportSyntaxErrors(yamltree.Scan([]byte(o.Value)), pos)
 	if len(r.problems) > before {
 		return nil
 	}
-	n := &node{kind: scalarNode, at: at, text: yamltree.PlainSpaces(o.Value)}
+	n := &node{kind: scalarNode, pos: pos, text: yamltree.NormalizeSpaces(o.Value)}
 	for _, quote := range []string{`"`, `'`} {
 		inner, ok := strings.CutPrefix(o.Value, quote)
 		if inner, ended := strings.CutSuffix(inner, quote); ok && ended {
@@ -82,44 +82,45 @@ func (r *reader) overrideValue(o scenario.Override, at place) *node {
 	return n
 }
 
-// A walk goes down one override's path.
-type walk struct {
-	r    *reader
-	root *node
-	at   place
-	done string // the part of the path behind
-	// single: entries that others are like may be changed; else later is set.
-	single, later bool
+// An overrideWalker follows the path of one override through the tree.
+type overrideWalker struct {
+	r           *parser
+	root        *node
+	pos         position
+	visitedPath string // the part of the path already traversed
+	// allowInstance permits changes to a single instance of an entry with a count. If it is false,
+	// such a change only sets deferred.
+	allowInstance, deferred bool
 }
 
-// set puts v where path leads from n.
-func (w *walk) set(n *node, path string, v *node) {
+// set stores v at path, relative to n.
+func (w *overrideWalker) set(n *node, path string, v *node) {
 	switch n.kind {
 	case mapNode:
 		w.setKey(n, path, v)
 	case listNode:
 		w.setItem(n, path, v)
-	case emptyNode: // a key without a value: it becomes a map
-		n.kind, n.at = mapNode, w.at
+	case emptyNode: // a key without a value becomes a map
+		n.kind, n.pos = mapNode, w.pos
 		w.setKey(n, path, v)
 	case scalarNode:
-		w.r.problem(w.at, "%s is %s, which has nothing below it; set %s itself", w.done, quantity.Quote(n.text), w.done)
+		w.r.errorf(w.pos, "%s is %s, which has nothing below it; set %s itself", w.visitedPath, quantity.Quote(n.text), w.visitedPath)
 	}
 }
 
-func (w *walk) setKey(n *node, path string, v *node) {
+func (w *overrideWalker) setKey(n *node, path string, v *node) {
 	key, rest, deeper := strings.Cut(path, ".")
-	if last := w.done[strings.LastIndexByte(w.done, '.')+1:]; last == "config" || last == "client_options" || last == "hardware" || last == "features" {
+	if last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]; last == "config" || last == "client_options" || last == "hardware" || last == "features" {
 		key, rest, deeper = path, "", false
 	}
-	for _, e := range n.entries { // a name, such as a cluster's, may have dots in it
+	for _, e := range n.entries { // a key, such as a cluster name, may contain dots
 		if len(e.key) > len(key) && strings.HasPrefix(path, e.key) {
 			if after, dotted := strings.CutPrefix(path[len(e.key):], "."); dotted || after == "" {
 				key, rest, deeper = e.key, after, dotted
 			}
 		}
 	}
-	w.done = strings.TrimPrefix(w.done+"."+key, ".")
+	w.visitedPath = strings.TrimPrefix(w.visitedPath+"."+key, ".")
 	for i := range n.entries {
 		e := &n.entries[i]
 		switch {
@@ -128,81 +129,81 @@ func (w *walk) setKey(n *node, path string, v *node) {
 			w.set(e.value, rest, v)
 			return
 		default:
-			e.at, e.value = w.at, v
+			e.pos, e.value = w.pos, v
 			return
 		}
 	}
 	child := v
 	if deeper {
-		child = &node{kind: mapNode, at: w.at}
+		child = &node{kind: mapNode, pos: w.pos}
 		w.set(child, rest, v)
 	}
-	n.entries = append(n.entries, entry{key: key, at: w.at, value: child})
+	n.entries = append(n.entries, mapEntry{key: key, pos: w.pos, value: child})
 }
 
-// setItem finds an entry of a list by its name, which may have dots in it, or by
-// its number.
-func (w *walk) setItem(n *node, path string, v *node) {
-	f := findItem(n, path)
+// setItem is the case of set for lists. It selects an entry by its name, which may contain dots, or
+// by its index.
+func (w *overrideWalker) setItem(n *node, path string, v *node) {
+	f := matchListItem(n, path)
 	if f.index < 0 {
 		number, _, _ := strings.Cut(path, ".")
 		index, err := strconv.Atoi(number)
-		if err != nil && w.r.listsFrom(w.root) { // it may be one of a manifest
+		if err != nil && w.r.importTopicsAndUsers(w.root) { // the entry may come from a manifest that is not yet imported
 			w.setItem(n, path, v)
 			return
 		}
 		if err != nil {
-			w.r.problem(w.at, "%s has no entry %s; %s", w.done, quantity.Quote(number), entryHint(number, f.names, len(n.items)))
+			w.r.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), entryHint(number, f.names, len(n.items)))
 			return
 		}
 		if index < 0 || index >= len(n.items) {
-			w.r.problem(w.at, "%s has no entry %d; %s", w.done, index, entryHint("", f.names, len(n.items)))
+			w.r.errorf(w.pos, "%s has no entry %d; %s", w.visitedPath, index, entryHint("", f.names, len(n.items)))
 			return
 		}
-		f.index, f.length = index, len(number)
+		f.index, f.nameLength = index, len(number)
 	}
-	item, name := n.items[f.index], path[:f.length]
-	if f.number > 0 {
-		if w.later = !w.single; w.later {
+	item, name := n.items[f.index], path[:f.nameLength]
+	if f.instance > 0 {
+		if w.deferred = !w.allowInstance; w.deferred {
 			return
 		}
-		if most, err := strconv.Atoi(item.get("count").text); err != nil || f.number > most {
-			w.r.problem(w.at, "%s has no entry %s; count: %s says how many there are", w.done, name, item.get("count").text)
+		if count, err := strconv.Atoi(item.get("count").text); err != nil || f.instance > count {
+			w.r.errorf(w.pos, "%s has no entry %s; count: %s says how many there are", w.visitedPath, name, item.get("count").text)
 			return
 		}
-		item = item.split(f.number)
+		item = item.detachInstance(f.instance)
 	}
-	w.done += "." + name
+	w.visitedPath += "." + name
 	switch {
-	case len(path) > f.length:
-		w.set(item, path[f.length+1:], v)
-	case f.number > 0:
+	case len(path) > f.nameLength:
+		w.set(item, path[f.nameLength+1:], v)
+	case f.instance > 0:
 		*item = *v
 	default:
 		n.items[f.index] = v
 	}
 }
 
-// A foundItem is the entry of a list that a path begins with; index is -1 without one.
-type foundItem struct {
-	index, length int      // and how much of the path is its name
-	number        int      // of several that are alike, from 1; 0: it stands for itself
-	names         []string // of all entries
+// A listItemMatch identifies the list entry that an override path starts with.
+type listItemMatch struct {
+	index, nameLength int      // index is -1 if no entry matches; nameLength is the length of the matched prefix
+	instance          int      // 1-based instance of an entry with a count; 0 for the whole entry
+	names             []string // names of all entries, for suggestions
 }
 
-func findItem(n *node, path string) foundItem {
-	f := foundItem{index: -1, length: -1}
+func matchListItem(n *node, path string) listItemMatch {
+	f := listItemMatch{index: -1, nameLength: -1}
 	for i, item := range n.items {
-		name := item.nameOf()
+		name := item.entryName()
 		if name == "" {
 			continue
 		}
 		f.names = append(f.names, name)
-		if (path == name || strings.HasPrefix(path, name+".")) && len(name) > f.length {
-			f.index, f.length, f.number = i, len(name), 0
+		if (path == name || strings.HasPrefix(path, name+".")) && len(name) > f.nameLength {
+			f.index, f.nameLength, f.instance = i, len(name), 0
 		}
-		if number, length := numberIn(path, name); number > 0 && length > f.length && item.get("count") != nil {
-			f.index, f.length, f.number = i, length, number
+		if number, length := matchInstancePath(path, name); number > 0 && length > f.nameLength && item.get("count") != nil {
+			f.index, f.nameLength, f.instance = i, length, number
 		}
 	}
 	return f
@@ -220,8 +221,8 @@ func entryHint(name string, names []string, length int) string {
 	return fmt.Sprintf("its entries are numbered 0 to %d", length-1)
 }
 
-// nameOf is what a list's entry is called: its name, or its group.
-func (n *node) nameOf() string {
+// entryName returns the value of a list entry's name or group key, or "".
+func (n *node) entryName() string {
 	for _, key := range []string{"name", "group"} {
 		if v := n.get(key); v != nil && v.kind == scalarNode {
 			return v.text

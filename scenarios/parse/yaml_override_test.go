@@ -10,7 +10,7 @@ import (
 
 func TestOverridesReplaceAndAdd(t *testing.T) {
 	t.Parallel()
-	source := small + "faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\n"
+	source := smallScenario + "faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\n"
 	cases := map[string]func(s *scenario.Spec) bool{
 		"replications=3":                             func(s *scenario.Spec) bool { return s.Replications == 3 },
 		"seed=18446744073709551615":                  func(s *scenario.Spec) bool { return s.Seed == 1<<64-1 },
@@ -31,10 +31,10 @@ func TestOverridesReplaceAndAdd(t *testing.T) {
 		"faults=[]":                                  func(s *scenario.Spec) bool { return len(s.Faults) == 0 },
 		"objectives=[max(lag.time) < 5 min]":         func(s *scenario.Spec) bool { return len(s.Objectives) == 1 },
 	}
-	for set, holds := range cases {
+	for set, check := range cases {
 		t.Run(set, func(t *testing.T) {
 			t.Parallel()
-			if !holds(mustParse(t, source, set)) {
+			if !check(mustParse(t, source, set)) {
 				t.Error("the value is not what the override says")
 			}
 		})
@@ -43,13 +43,13 @@ func TestOverridesReplaceAndAdd(t *testing.T) {
 
 func TestLaterOverridesBuildOnEarlierOnes(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, small, "producers.app.config={acks: 1}", "producers.app.config.linger.ms=7", "replications=3", "replications=4")
+	s := mustParse(t, smallScenario, "producers.app.config={acks: 1}", "producers.app.config.linger.ms=7", "replications=3", "replications=4")
 	if c := s.Producers[0].Config; c.Acks != scenario.AcksLeader || c.Linger != 7*time.Millisecond || s.Replications != 4 {
 		t.Errorf("config %+v, replications %d", c, s.Replications)
 	}
 }
 
-func TestBrokenOverridesNameTheirPath(t *testing.T) {
+func TestInvalidOverrideErrorsNameThePath(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[string]string{
 		"replication=3":                           "--set replication: unknown key \"replication\" in the scenario; did you mean replications?",
@@ -73,14 +73,14 @@ func TestBrokenOverridesNameTheirPath(t *testing.T) {
 	} {
 		t.Run(set, func(t *testing.T) {
 			t.Parallel()
-			if got := refused(t, small, set); !strings.Contains(got, want) {
+			if got := mustReject(t, smallScenario, set); !strings.Contains(got, want) {
 				t.Errorf("no %q in\n%s", want, got)
 			}
 		})
 	}
 }
 
-func TestOverridesWithoutPathOrValue(t *testing.T) {
+func TestParseOverrideRequiresPathAndValue(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"", "replications", "=3", "replications=", " = "} {
 		if o, err := ParseOverride(text); err == nil {

@@ -13,47 +13,48 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// maxProblems bounds what is listed of one file: nobody reads on after that. A
-// few times as many are kept, so that the first of the file are among them.
+// maxProblems limits how many problems are listed for one file. More are stored, so that the
+// earliest ones in the file are likely to be among them.
 const (
-	maxProblems = 100
-	maxKept     = 1_000
-	maxMessage  = 600 // bytes, as some messages quote the file
+	maxProblems       = 100
+	maxStoredProblems = 1_000
+	maxMessageBytes   = 600 // some messages quote the file
 )
 
-// RenderProblems sets problems out for a person: each with its place, the line
-// of the source that it is in, and a caret below the character where it begins.
+// RenderProblems formats problems for the terminal. Each has its position, the source line, and a
+// caret under the first offending character.
 func RenderProblems(source []byte, problems []scenario.Problem) string {
 	var out strings.Builder
-	source = yamltree.Plain(source)
+	source = yamltree.NormalizeText(source)
 	lines := strings.Split(string(source), "\n")
-	shown := excerpts(string(source))
+	redacted := redactedLines(string(source))
 	for _, p := range problems {
 		out.WriteString(p.Error())
 		out.WriteByte('\n')
 		if p.Line < 1 || p.Line > len(lines) {
 			continue
 		}
-		line, column := excerpt(beside(strings.TrimSuffix(lines[p.Line-1], "\r"), strings.TrimSuffix(shown[p.Line-1], "\r"), p.Column))
+		line, column := excerpt(adjustColumnForRedaction(strings.TrimSuffix(lines[p.Line-1], "\r"), strings.TrimSuffix(redacted[p.Line-1], "\r"), p.Column))
 		gutter := fmt.Sprintf("%5d | ", p.Line)
 		fmt.Fprintf(&out, "%s%s\n%s| %s^\n", gutter, line, strings.Repeat(" ", len(gutter)-2), strings.Repeat(" ", column-1))
 	}
 	return out.String()
 }
 
-// beside is a line with its secrets hidden, and the column in it that was column.
-func beside(line, shown string, column int) (string, int) {
-	before, _, has := strings.Cut(shown, diag.Redacted)
-	if first := utf8.RuneCountInString(before); has && line != shown && column > first {
-		column = max(first, column+utf8.RuneCountInString(shown)-utf8.RuneCountInString(line))
+// adjustColumnForRedaction returns the redacted line, and the column in it that corresponds to
+// column in the original line.
+func adjustColumnForRedaction(line, redacted string, column int) (string, int) {
+	before, _, has := strings.Cut(redacted, diag.Redacted)
+	if first := utf8.RuneCountInString(before); has && line != redacted && column > first {
+		column = max(first, column+utf8.RuneCountInString(redacted)-utf8.RuneCountInString(line))
 	}
-	return shown, column
+	return redacted, column
 }
 
-// excerpt is the part of a line around column that fits a terminal, with
-// everything in it one column wide, and the column within it.
+// excerpt returns the part of a line around column that fits in a terminal, and the column within
+// that part. Control characters become spaces.
 func excerpt(line string, column int) (string, int) {
-	const width, before = 71, 40 // with the line's number before it, of 80 columns
+	const width, before = 71, 40 // 80 columns including the line number
 	runes := make([]rune, 0, len(line))
 	for _, r := range line {
 		if r < ' ' || r == 0x7f || r == utf8.RuneError {
@@ -73,107 +74,108 @@ func excerpt(line string, column int) (string, int) {
 	return strings.TrimRight(text, " "), column - start
 }
 
-// A reader collects the problems of one file.
-type reader struct {
-	file      string
-	overrides []scenario.Override
-	read      ReadFile // nil: no other file can be read
-	problems  []scenario.Problem
-	said      map[saying]bool // of entries that are alike
-	dropped   int             // problems beyond maxKept
-	named     []string        // what other files are called, without their folders
-	files     []*readFile     // other files, as they were read
-	words     words           // all settings of Kafka; nil until a file is read
-	taken     map[string]bool // names of the settings that the models use
-	notes     []note          // what manifests say and the model does not know
-	doubts    []note          // what files say that may change the answer (Problem.Doubt)
-	lacking   bool            // a file could not be read: what depends on it cannot be judged
+// A parser holds the state of parsing one file, and collects its problems.
+type parser struct {
+	file              string
+	overrides         []scenario.Override
+	readFile          ReadFile // nil if other files cannot be read
+	problems          []scenario.Problem
+	reported          map[problemKey]bool // problems already reported for entries with a count
+	dropped           int                 // number of problems beyond maxStoredProblems
+	importedFileNames []string            // base names of the imported files
+	importedFiles     []*importedFile     // in the order in which they were read
+	kafkaSettings     settingIndex        // all Kafka settings; nil until a config file is imported
+	acceptedSettings  map[string]bool     // names of the settings that the models use
+	notes             []note              // minor warnings, such as manifest keys that are not modelled
+	caveats           []note              // warnings that may affect the results (Problem.Doubt)
+	importFailed      bool                // a referenced file could not be imported, so validation stops early
 
 	ignored         []ignoredSetting
 	compactedTopics []compactedTopic
-	strimziNames    map[string]*scenario.StrimziNames // by the scenario's name of the cluster
+	strimziNames    map[string]*scenario.StrimziNames // by the cluster's name in the scenario
 }
 
-// A saying is what is said of a place, whatever names are in it.
-type saying struct {
-	at   place
-	what string
+// A problemKey identifies a message at a position, regardless of the names that are formatted into
+// it.
+type problemKey struct {
+	pos     position
+	message string
 }
 
-// again reports whether it was said of the place, for another of the entries that it
-// stands for.
-func (r *reader) again(at place, format string, args []any) bool {
-	if !at.alike {
+// isDuplicate reports whether this message was already reported at pos for another instance of an
+// entry with a count. If not, it records the message.
+func (r *parser) isDuplicate(pos position, format string, args []any) bool {
+	if !pos.repeated {
 		return false
 	}
-	s := saying{at, format}
+	s := problemKey{pos, format}
 	if format == "%s" {
-		s.what = fmt.Sprint(args...)
+		s.message = fmt.Sprint(args...)
 	}
-	if r.said[s] {
+	if r.reported[s] {
 		return true
 	}
-	if r.said == nil {
-		r.said = make(map[saying]bool)
+	if r.reported == nil {
+		r.reported = make(map[problemKey]bool)
 	}
-	r.said[s] = true
+	r.reported[s] = true
 	return false
 }
 
-// tooMany reports that there are more problems than will be listed. The work
-// for more of them, which may be much in a large file, is then left out.
-func (r *reader) tooMany() bool { return len(r.problems) > maxProblems }
+// hasTooManyProblems reports whether there are more problems than will be listed. Callers then skip
+// expensive checks.
+func (r *parser) hasTooManyProblems() bool { return len(r.problems) > maxProblems }
 
-// errFollows is the error of a reference to what is wrong itself: that has been
-// said where it stands.
-var errFollows = errors.New("scenarios: it follows from another problem")
+// errAlreadyReported is returned for a reference to a value that is itself invalid and has its own
+// error message.
+var errAlreadyReported = errors.New("scenarios: it follows from another problem")
 
-// problem reports one, unless it is errFollows.
-func (r *reader) problem(at place, format string, args ...any) {
+// errorf records a problem at pos, unless one of args is errAlreadyReported.
+func (r *parser) errorf(pos position, format string, args ...any) {
 	for _, arg := range args {
-		if err, is := arg.(error); is && errors.Is(err, errFollows) {
+		if err, ok := arg.(error); ok && errors.Is(err, errAlreadyReported) {
 			return
 		}
 	}
-	if r.again(at, format, args) {
+	if r.isDuplicate(pos, format, args) {
 		return
 	}
-	if len(r.problems) >= maxKept {
+	if len(r.problems) >= maxStoredProblems {
 		r.dropped++
 		return
 	}
-	p := scenario.Problem{File: r.file, Line: at.line, Column: at.column, Message: fmt.Sprintf(format, args...)}
-	if at.within != "" {
-		p.Message = at.within + ": " + p.Message
+	p := scenario.Problem{File: r.file, Line: pos.line, Column: pos.column, Message: fmt.Sprintf(format, args...)}
+	if pos.importedFrom != "" {
+		p.Message = pos.importedFrom + ": " + p.Message
 	}
-	p.Message = r.withoutSecrets(p.Message)
-	if at.override != "" {
-		p = scenario.Problem{File: "--set " + at.override, Message: p.Message}
+	p.Message = r.redactSecrets(p.Message)
+	if pos.override != "" {
+		p = scenario.Problem{File: "--set " + pos.override, Message: p.Message}
 	}
-	if len(p.Message) > maxMessage {
-		p.Message = strings.ToValidUTF8(p.Message[:maxMessage], "") + "…"
+	if len(p.Message) > maxMessageBytes {
+		p.Message = strings.ToValidUTF8(p.Message[:maxMessageBytes], "") + "…"
 	}
 	r.problems = append(r.problems, p)
 }
 
-// adopt takes over the problems that a decoder of settings found in the map n.
-func (r *reader) adopt(n *node, problems []scenario.Problem) {
+// addProblems records the problems that a settings decoder found in the map n.
+func (r *parser) addProblems(n *node, problems []scenario.Problem) {
 	for _, p := range problems {
-		at := place{line: p.Line, column: p.Column}
+		pos := position{line: p.Line, column: p.Column}
 		switch {
 		case p.Line == 0:
-			at = n.at
-		case p.Line < 0: // settings that an override gave carry its number
-			at.override = r.overrides[-p.Line-1].Path
+			pos = n.pos
+		case p.Line < 0: // a negative line number identifies an override
+			pos.override = r.overrides[-p.Line-1].Path
 		}
-		r.problem(at, "%s", p.Message)
+		r.errorf(pos, "%s", p.Message)
 	}
 }
 
-// sorted returns the problems in the order of the file, each once, those of
-// overrides first.
-func (r *reader) sorted() []scenario.Problem {
-	slices.SortStableFunc(r.problems, inFile)
+// sortedProblems returns the problems in file order without duplicates. Problems in overrides come
+// first.
+func (r *parser) sortedProblems() []scenario.Problem {
+	slices.SortStableFunc(r.problems, compareByPosition)
 	all := slices.Compact(r.problems)
 	if len(all) > maxProblems {
 		rest := scenario.Problem{File: r.file, Message: fmt.Sprintf("%d more problems are not listed", len(all)-maxProblems+r.dropped)}
@@ -182,24 +184,24 @@ func (r *reader) sorted() []scenario.Problem {
 	return all
 }
 
-// inFile orders problems as they stand in the file.
-func inFile(a, b scenario.Problem) int {
+// compareByPosition orders problems by line and column.
+func compareByPosition(a, b scenario.Problem) int {
 	if a.Line != b.Line {
 		return a.Line - b.Line
 	}
 	return a.Column - b.Column
 }
 
-// maxCompared bounds how many names are compared with a wrong one.
-const maxCompared = 300
+// maxSuggestionCandidates limits how many known names are compared with an unknown one.
+const maxSuggestionCandidates = 300
 
-// didYouMean ends a message about a name that nothing has: with the nearest of
-// the known ones, else with all of them, which nouns calls.
+// didYouMean returns a hint for an unknown name: the closest known name, or else a list of the
+// known names. nouns is their plural description, such as "topics".
 func didYouMean(name string, known []string, nouns string) string {
 	if len(known) == 0 {
 		return "there are no " + nouns
 	}
-	known = known[:min(len(known), maxCompared)]
+	known = known[:min(len(known), maxSuggestionCandidates)]
 	folded := strings.ToLower(name)
 	for _, k := range known {
 		if strings.ToLower(k) == folded {
@@ -209,21 +211,21 @@ func didYouMean(name string, known []string, nouns string) string {
 	if nearest := diag.Suggest(name, known); nearest != "" {
 		return "did you mean " + nearest + "?"
 	}
-	const most = 20
-	if len(known) > most {
-		return nouns + ": " + strings.Join(known[:most], ", ") + ", …"
+	const maxListed = 20
+	if len(known) > maxListed {
+		return nouns + ": " + strings.Join(known[:maxListed], ", ") + ", …"
 	}
 	return nouns + ": " + strings.Join(known, ", ")
 }
 
-// withoutSecrets is a message with its secrets hidden. A file may be called secrets.properties: what
-// stands behind its name is a line's number and what is wrong there.
-func (r *reader) withoutSecrets(message string) string {
+// redactSecrets hides the secrets in a message. A file name such as secrets.properties is not
+// treated as a secret key, because it is followed by a line number and the error text.
+func (r *parser) redactSecrets(message string) string {
 	if !diag.IsSecret(message) {
 		return message
 	}
 	const colon = "\x00"
-	for _, name := range r.named {
+	for _, name := range r.importedFileNames {
 		if diag.IsSecret(name) {
 			message = regexp.MustCompile(`(^|[\s/\\])`+regexp.QuoteMeta(name)+`:(\d| )`).ReplaceAllString(message, "${1}"+name+colon+"$2")
 		}
@@ -231,22 +233,22 @@ func (r *reader) withoutSecrets(message string) string {
 	return strings.ReplaceAll(diag.RedactLines(message), colon, ":")
 }
 
-// excerpts are the lines of a file that may be broken, for messages. So that nothing of a secret
-// is seen whose end is not clear, lines without a key of their own are hidden below one.
-func excerpts(source string) []string {
+// redactedLines returns the lines of a possibly invalid file with secrets hidden. Because the end
+// of a secret may be unclear, it also hides the lines after a secret key up to the next key.
+func redactedLines(source string) []string {
 	lines := strings.Split(diag.RedactLines(diag.RedactYAML(source)), "\n")
 	if !diag.IsSecret(source) {
 		return lines
 	}
 	key := regexp.MustCompile(`^[\s#{\[-]*["']?([\w./-]+)["']?\s*:(\s|$)`)
-	open := false
+	inSecret := false
 	for i, line := range lines {
 		if before, after, has := strings.Cut(line, diag.Redacted+`"`); has && after != "" && !strings.ContainsRune(",}] ", rune(after[0])) {
 			lines[i] = before + diag.Redacted
 		}
-		if own := key.FindStringSubmatch(line); own != nil {
-			open = diag.IsSecret(own[1])
-		} else if open && strings.TrimSpace(line) != "" {
+		if match := key.FindStringSubmatch(line); match != nil {
+			inSecret = diag.IsSecret(match[1])
+		} else if inSecret && strings.TrimSpace(line) != "" {
 			lines[i] = diag.Redacted
 		}
 	}

@@ -8,187 +8,191 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// An entry with count: 30 and the name events-* stands for events-1 to events-30. It is read
-// once and copied; what follows sees thirty entries.
+// A list entry with count: 30 and the name events-* expands to events-1 through events-30. It is
+// decoded once and copied, so later stages see thirty entries.
 
-// An alike says which of several entries one is that were written as one.
-type alike struct {
-	count  value[int]
-	number int // from 1; 0: it was written alone
-	of     int
-	series string // their name as written, with a *
+// repeatInfo identifies one instance of a list entry that has a count.
+type repeatInfo struct {
+	count   yamlValue[int]
+	number  int // 1-based; 0 if the entry has no count
+	total   int
+	pattern string // the name as written, including the *
 }
 
-// star stands in a name for an entry's number.
-const star = "*"
+// numberWildcard is the placeholder for the instance number in a name pattern.
+const numberWildcard = "*"
 
-// maxCopies bounds what counts make of a list: a few words may ask for much.
-const maxCopies = 10_000
+// maxRepeatCount limits the sum of the counts in a list, because a short file could otherwise
+// expand to a huge scenario.
+const maxRepeatCount = 10_000
 
-// countField is the key of all that may be written once for several.
-func countField(a *alike, what string) field {
-	return field{
-		"count", "how many " + what + " this stands for, which are alike: with 30, the name events-* gives events-1 to events-30", false,
-		wholeForm(&a.count, 1, maxCopies),
+// countField returns the count key, which expands one list entry into several.
+func countField(a *repeatInfo, nouns string) mapField {
+	return mapField{
+		"count", "how many " + nouns + " this stands for, which are alike: with 30, the name events-* gives events-1 to events-30", false,
+		intDecoder(&a.count, 1, maxRepeatCount),
 	}
 }
 
-// A series is a list of at most most entries that may each stand for several.
-type series[T any] struct {
-	most    int
-	element func(*value[T]) form
-	parts   func(*T) (*alike, *value[string]) // what an entry has of its number, and its name
+// A repeatableList describes a list of at most maxLen entries, each of which may have a count.
+type repeatableList[T any] struct {
+	maxLen        int
+	element       func(*yamlValue[T]) decoder
+	repeatAndName func(*T) (*repeatInfo, *yamlValue[string]) // returns pointers to an entry's repeatInfo and name
 }
 
-func (s series[T]) form(dst *value[[]value[T]]) form {
-	f := listForm(dst, s.most, s.element)
-	read := f.read
-	f.read = func(r *reader, what string, n *node) {
+func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
+	f := listDecoder(dst, s.maxLen, s.element)
+	read := f.decode
+	f.decode = func(r *parser, label string, n *node) {
 		for _, item := range n.items {
 			if item.get("count") != nil {
-				item.markAlike()
+				item.markRepeated()
 			}
 		}
-		read(r, what, n)
-		if !dst.known {
+		read(r, label, n)
+		if !dst.valid {
 			return
 		}
-		var all []value[T]
-		copies := 0
-		for i := range dst.is {
-			c, name := s.parts(&dst.is[i].is)
-			checkCounted(r, c, name)
-			if !c.count.known {
-				all = append(all, dst.is[i])
+		var all []yamlValue[T]
+		total := 0
+		for i := range dst.val {
+			c, name := s.repeatAndName(&dst.val[i].val)
+			checkCountPattern(r, c, name)
+			if !c.count.valid {
+				all = append(all, dst.val[i])
 				continue
 			}
-			if copies += c.count.is; copies > maxCopies {
-				r.problem(c.count.node.at, "count: the counts in %s make %s together; at most %s are possible", what, quantity.FormatInt(int64(copies)), quantity.FormatInt(maxCopies))
+			if total += c.count.val; total > maxRepeatCount {
+				r.errorf(c.count.node.pos, "count: the counts in %s make %s together; at most %s are possible", label, quantity.FormatInt(int64(total)), quantity.FormatInt(maxRepeatCount))
 				break
 			}
-			for k := range c.count.is {
-				all = append(all, s.copy(r, fmt.Sprintf("%s[%d]", what, i), &dst.is[i], n.items[i], k+1))
+			for k := range c.count.val {
+				all = append(all, s.instance(r, fmt.Sprintf("%s[%d]", label, i), &dst.val[i], n.items[i], k+1))
 			}
 		}
-		dst.is = all
+		dst.val = all
 	}
 	return f
 }
 
-// copy is the k-th of the entries that one stands for.
-func (s series[T]) copy(r *reader, what string, of *value[T], written *node, k int) value[T] {
-	one := *of
-	all, series := s.parts(&of.is)
-	own := written.ownCopy(k)
-	if own != nil {
-		one = value[T]{}
-		s.element(&one).read(r, what, own)
+// instance returns the k-th instance (1-based) of an entry with a count.
+func (s repeatableList[T]) instance(r *parser, label string, template *yamlValue[T], templateNode *node, k int) yamlValue[T] {
+	result := *template
+	shared, pattern := s.repeatAndName(&template.val)
+	overridden := templateNode.findOverriddenInstance(k)
+	if overridden != nil {
+		result = yamlValue[T]{}
+		s.element(&result).decode(r, label, overridden)
 	}
-	a, name := s.parts(&one.is)
-	if own != nil && a.count.known && a.count.is != all.count.is {
-		r.problem(a.count.node.at, "count belongs to all entries that are alike; set it by the name that has a * in it")
+	a, name := s.repeatAndName(&result.val)
+	if overridden != nil && a.count.valid && a.count.val != shared.count.val {
+		r.errorf(a.count.node.pos, "count belongs to all entries that are alike; set it by the name that has a * in it")
 	}
-	a.number, a.of, a.series = k, all.count.is, series.is
-	name.is = numbered(name.is, k)
-	return one
+	a.number, a.total, a.pattern = k, shared.count.val, pattern.val
+	name.val = instanceName(name.val, k)
+	return result
 }
 
-// numbered is the name of the k-th entry.
-func numbered(name string, k int) string { return strings.Replace(name, star, strconv.Itoa(k), 1) }
+// instanceName returns a name pattern with its * replaced by k.
+func instanceName(name string, k int) string {
+	return strings.Replace(name, numberWildcard, strconv.Itoa(k), 1)
+}
 
-// checkCounted finds a count without a * in the name, and a * without a count.
-func checkCounted(r *reader, c *alike, name *value[string]) {
-	if !name.known {
+// checkCountPattern reports a count whose name has no *, and a name with a * but no count.
+func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
+	if !name.valid {
 		return
 	}
-	switch starred := strings.Contains(name.is, star); {
-	case c.count.known && !starred:
-		r.problem(name.node.at, "%s has no * for the numbers of a count; write %s-*, which gives %s-1 to %s-%d", name.is, name.is, name.is, name.is, c.count.is)
-	case !c.count.given() && starred:
-		r.problem(name.node.at, "%s has a *, which stands for the numbers of a count; add count: 30, say, or remove it", name.is)
+	switch hasWildcard := strings.Contains(name.val, numberWildcard); {
+	case c.count.valid && !hasWildcard:
+		r.errorf(name.node.pos, "%s has no * for the numbers of a count; write %s-*, which gives %s-1 to %s-%d", name.val, name.val, name.val, name.val, c.count.val)
+	case !c.count.isSet() && hasWildcard:
+		r.errorf(name.node.pos, "%s has a *, which stands for the numbers of a count; add count: 30, say, or remove it", name.val)
 	default:
 		return
 	}
-	name.known = false // what refers to it is right as soon as this is
+	name.valid = false // suppress follow-up errors in references to this name
 }
 
-// seriesForm is a name that may have one * for the numbers of a count.
-func seriesForm(dst *value[string]) form {
-	return scalar(dst, func(text string) (string, error) {
-		const longest = "100000" // a number that takes its place
-		_, err := quantity.DecodeName(strings.Replace(text, star, longest, 1))
-		if strings.Count(text, star) > 1 {
+// namePatternDecoder decodes a name that may contain one * for the instance number.
+func namePatternDecoder(dst *yamlValue[string]) decoder {
+	return scalarDecoder(dst, func(text string) (string, error) {
+		const longest = "100000" // a number at least as long as any instance number
+		_, err := quantity.DecodeName(strings.Replace(text, numberWildcard, longest, 1))
+		if strings.Count(text, numberWildcard) > 1 {
 			return "", fmt.Errorf("has more than one *, which stands for a number; keep one")
 		}
 		return text, err
-	}, func() *schema {
-		return &schema{Types: []string{"string", "number", "boolean"}, Pattern: `^[A-Za-z0-9._*-]{1,249}$`}
+	}, func() *jsonSchema {
+		return &jsonSchema{Types: []string{"string", "number", "boolean"}, Pattern: `^[A-Za-z0-9._*-]{1,249}$`}
 	})
 }
 
-// An ownCopy is one of several entries that an override has changed.
-type ownCopy struct {
+// An overriddenInstance is one instance of an entry with a count that an override has changed.
+type overriddenInstance struct {
 	number int
 	entry  *node
 }
 
-// ownCopy is the entry of this number if it differs from the others, else nil.
-func (n *node) ownCopy(number int) *node {
-	for _, own := range n.own {
-		if own.number == number {
-			return own.entry
+// findOverriddenInstance returns the tree of the given instance if an override has changed it, or
+// nil.
+func (n *node) findOverriddenInstance(number int) *node {
+	for _, overridden := range n.overriddenInstances {
+		if overridden.number == number {
+			return overridden.entry
 		}
 	}
 	return nil
 }
 
-// split gives the entry of this number a tree of its own.
-func (n *node) split(number int) *node {
-	if own := n.ownCopy(number); own != nil {
-		return own
+// detachInstance returns a separate tree for the given instance, cloning n on first use.
+func (n *node) detachInstance(number int) *node {
+	if overridden := n.findOverriddenInstance(number); overridden != nil {
+		return overridden
 	}
-	own := n.clone()
-	n.own = append(n.own, ownCopy{number, own})
-	return own
+	overridden := n.clone()
+	n.overriddenInstances = append(n.overriddenInstances, overriddenInstance{number, overridden})
+	return overridden
 }
 
 func (n *node) clone() *node {
 	out := *n
-	out.own = nil
+	out.overriddenInstances = nil
 	out.items = make([]*node, len(n.items))
 	for i, item := range n.items {
 		out.items[i] = item.clone()
 	}
-	out.entries = make([]entry, len(n.entries))
+	out.entries = make([]mapEntry, len(n.entries))
 	for i, e := range n.entries {
-		out.entries[i] = entry{key: e.key, at: e.at, value: e.value.clone()}
+		out.entries[i] = mapEntry{key: e.key, pos: e.pos, value: e.value.clone()}
 	}
 	return &out
 }
 
-// markAlike marks the places below an entry that stands for several, so that what is wrong
-// with all of them is said once.
-func (n *node) markAlike() {
-	n.at.alike = true
+// markRepeated marks all positions in an entry with a count, so that a problem common to all its
+// instances is reported once.
+func (n *node) markRepeated() {
+	n.pos.repeated = true
 	for _, item := range n.items {
-		item.markAlike()
+		item.markRepeated()
 	}
 	for i := range n.entries {
-		n.entries[i].at.alike = true
-		n.entries[i].value.markAlike()
+		n.entries[i].pos.repeated = true
+		n.entries[i].value.markRepeated()
 	}
-	for _, own := range n.own {
-		own.entry.markAlike()
+	for _, overridden := range n.overriddenInstances {
+		overridden.entry.markRepeated()
 	}
 }
 
-// numberIn is the number of the entry that a path begins with, and how much of the path
-// names it, where name has a * for the number: 7 and 8 for events-7.partitions and
-// events-*. It is 0 where the path names none of them.
-func numberIn(path, name string) (number, length int) {
-	before, after, starred := strings.Cut(name, star)
-	rest, begins := strings.CutPrefix(path, before)
-	if !starred || !begins {
+// matchInstancePath matches the start of an override path against a name pattern, and returns the
+// instance number and the length of the match. For events-7.partitions and events-* it returns 7
+// and 8. It returns zeros if there is no match.
+func matchInstancePath(path, name string) (number, length int) {
+	before, after, hasWildcard := strings.Cut(name, numberWildcard)
+	rest, hasPrefix := strings.CutPrefix(path, before)
+	if !hasWildcard || !hasPrefix {
 		return 0, 0
 	}
 	digits := len(rest) - len(strings.TrimLeft(rest, "0123456789"))
@@ -196,8 +200,8 @@ func numberIn(path, name string) (number, length int) {
 	if err != nil || number < 1 || rest[0] == '0' {
 		return 0, 0
 	}
-	tail, ends := strings.CutPrefix(rest[digits:], after)
-	if !ends || tail != "" && tail[0] != '.' {
+	tail, hasSuffix := strings.CutPrefix(rest[digits:], after)
+	if !hasSuffix || tail != "" && tail[0] != '.' {
 		return 0, 0
 	}
 	return number, len(path) - len(tail)

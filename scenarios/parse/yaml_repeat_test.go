@@ -11,8 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// inFewLines is a scenario whose entries stand for many.
-func inFewLines(t *testing.T) string {
+// repeatedEntriesScenario returns a scenario whose topics, producers and groups use count.
+func repeatedEntriesScenario(t *testing.T) string {
 	t.Helper()
 	source, err := os.ReadFile("testdata/in-few-lines.yaml")
 	if err != nil {
@@ -21,9 +21,9 @@ func inFewLines(t *testing.T) string {
 	return string(source)
 }
 
-func TestCountMakesEntriesThatAreAlike(t *testing.T) {
+func TestCountExpandsToNumberedEntries(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, inFewLines(t))
+	s := mustParse(t, repeatedEntriesScenario(t))
 	if len(s.Topics) != 31 || len(s.Producers) != 31 || len(s.Groups) != 31 {
 		t.Fatalf("%d topics, %d producers, %d groups; want 31 of each", len(s.Topics), len(s.Producers), len(s.Groups))
 	}
@@ -32,7 +32,7 @@ func TestCountMakesEntriesThatAreAlike(t *testing.T) {
 		if topic.Name != fmt.Sprintf("events-%d", i+1) || topic.Partitions != 24 {
 			t.Errorf("topic %d is %+v", i, topic)
 		}
-		if producer.Name != fmt.Sprintf("service-%d", i+1) || !slices.Equal(producer.Writes(), []int{i}) || producer.Rate.Peak != 60_000 {
+		if producer.Name != fmt.Sprintf("service-%d", i+1) || !slices.Equal(producer.TopicIndexes(), []int{i}) || producer.Rate.Peak != 60_000 {
 			t.Errorf("producer %d is %+v", i, producer)
 		}
 		if group.Name != fmt.Sprintf("router-%d", i+1) || !slices.Equal(group.Topics, []int{i, 30}) {
@@ -45,14 +45,13 @@ func TestCountMakesEntriesThatAreAlike(t *testing.T) {
 	if s.Faults[0].Target.Topic != 6 || s.Faults[1].Target.Group != 2 {
 		t.Errorf("targets %+v, %+v", s.Faults[0].Target, s.Faults[1].Target)
 	}
-	again := mustParse(t, strings.Replace(inFewLines(t), "topic: events-*", "topics: [events-*, errors]", 1), "producers.service-*.config.transactional.id=x")
-	if len(again.Warnings) != 2 || len(again.UnsupportedBy(scenario.BatchPlane)) != 2 { // and of burst credit; and the gateway
-		t.Errorf("what is alike is not said once: %v, %v", again.Warnings, again.Unsupported)
+	changed := mustParse(t, strings.Replace(repeatedEntriesScenario(t), "topic: events-*", "topics: [events-*, errors]", 1), "producers.service-*.config.transactional.id=x")
+	if len(changed.Warnings) != 2 || len(changed.UnsupportedBy(scenario.BatchModel)) != 2 { // one each for all 30 producers, plus the burst credit warning and the gateway's unsupported topics
+		t.Errorf("what is alike is not said once: %v, %v", changed.Warnings, changed.Unsupported)
 	}
 }
 
-// TestCountMeansWhatLongFilesSay: a count is a way of writing, and no more.
-func TestCountMeansWhatLongFilesSay(t *testing.T) {
+func TestCountEqualsExplicitEntries(t *testing.T) {
 	t.Parallel()
 	const head = "scenario: x\nduration: 1 min\ncluster: {brokers: 1}\n"
 	short := mustParse(t, head+`topics: [{name: t*-x, count: 2, partitions: 1, replication_factor: 1}]
@@ -66,11 +65,11 @@ producers: [{name: p-1, topic: t1-x, rate: 1/s, record_size: 1 KiB}, {name: p-2,
 	}
 }
 
-// TestOverridesOfOneAmongMany: --set takes the resulting names, and the name as written for
-// all of them; what is said of one holds, whatever is said of all, and in any order.
-func TestOverridesOfOneAmongMany(t *testing.T) {
+// An override can name one instance or the pattern for all instances. The override of an instance
+// wins, regardless of order.
+func TestOverridesOfRepeatedEntries(t *testing.T) {
 	t.Parallel()
-	source := inFewLines(t)
+	source := repeatedEntriesScenario(t)
 	s := mustParse(t, source, "topics.events-7.partitions=48", "topics.events-7.config.min.insync.replicas=2", "topics.events-*.partitions=12",
 		"topics.events-*.count=31", "producers.service-*.count=31", "consumers.router-*.count=31",
 		"producers.service-31.rate={shape: diurnal, peak: 1 MB/s, peak_to_trough: 5}", "consumers.archive.topics=[events-30]")
@@ -90,15 +89,15 @@ func TestOverridesOfOneAmongMany(t *testing.T) {
 		"topics.events-7.count=3":       "--set topics.events-7.count: count belongs to all",
 		"topics.events-*.partitions=x":  `--set topics.events-*.partitions: partitions: "x" is not a number`,
 	} {
-		if text := refused(t, source, set); !strings.Contains(text, want) || strings.Count(text, "\n") > 3 {
+		if text := mustReject(t, source, set); !strings.Contains(text, want) || strings.Count(text, "\n") > 3 {
 			t.Errorf("--set %s says\n%s\nwant one problem with %q", set, text, want)
 		}
 	}
 }
 
-// TestManyEntriesAreReadQuickly would take minutes if names were looked for one by one.
-func TestManyEntriesAreReadQuickly(t *testing.T) {
-	effort.Slow(t)
+// This test would take minutes if names were looked up by linear search.
+func TestManyEntriesParseQuickly(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
 	s := mustParse(t, `scenario: many
 duration: 1 h

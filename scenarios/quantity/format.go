@@ -8,12 +8,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Quote quotes text for a message and shortens what nobody would read. A plain
-// number needs no quotes.
+// Quote quotes text for a message and truncates it if it is long. A plain number is not quoted.
 func Quote(text string) string {
-	const most = 60
-	if runes := []rune(text); len(runes) > most {
-		text = string(runes[:most]) + "…"
+	const maxRunes = 60
+	if runes := []rune(text); len(runes) > maxRunes {
+		text = string(runes[:maxRunes]) + "…"
 	}
 	if IsNumber(text) {
 		return text
@@ -21,7 +20,7 @@ func Quote(text string) string {
 	return strconv.Quote(text)
 }
 
-// QuoteName is a name for a message; what is none is quoted.
+// QuoteName returns a valid name unchanged and quotes any other text, for use in a message.
 func QuoteName(text string) string {
 	if _, err := DecodeName(text); err != nil {
 		return Quote(text)
@@ -29,7 +28,7 @@ func QuoteName(text string) string {
 	return text
 }
 
-// FormatInt writes a whole number with commas between thousands.
+// FormatInt formats an integer with commas as thousands separators.
 func FormatInt(v int64) string {
 	text := strconv.FormatInt(v, 10)
 	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
@@ -38,7 +37,7 @@ func FormatInt(v int64) string {
 	return text
 }
 
-// FormatNumber writes a number as a file would, with commas where it is whole.
+// FormatNumber formats a number in decimal notation, with thousands separators if it is an integer.
 func FormatNumber(v float64) string {
 	if v == float64(int64(v)) {
 		return FormatInt(int64(v))
@@ -46,7 +45,8 @@ func FormatNumber(v float64) string {
 	return strconv.FormatFloat(v, 'f', -1, 64)
 }
 
-// FormatDuration writes a duration as a file would: 90 s is 1 min 30 s.
+// FormatDuration formats a duration in the syntax of a scenario file. For example, 90 s becomes "1
+// min 30 s".
 func FormatDuration(d time.Duration) string {
 	if d == 0 {
 		return "0 s"
@@ -71,8 +71,8 @@ func FormatDuration(d time.Duration) string {
 	return strings.Join(parts, " ")
 }
 
-// FormatBytes writes an amount of data as a file would, in the largest unit that
-// it is a whole number of.
+// FormatBytes formats a size in the syntax of a scenario file, using the largest unit that divides
+// it evenly.
 func FormatBytes(b unit.Bytes) string {
 	for _, u := range []struct {
 		name string
@@ -87,7 +87,7 @@ func FormatBytes(b unit.Bytes) string {
 	return FormatInt(int64(b)) + " B"
 }
 
-// FormatCount writes a number of things.
+// FormatCount formats a count with a singular or plural noun, such as "1 topic" or "2 topics".
 func FormatCount(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun

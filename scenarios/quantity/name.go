@@ -5,15 +5,16 @@ import (
 	"fmt"
 )
 
-// DecodeName holds names to what Kafka allows in a topic's
-// (clients/.../internals/Topic.java: LEGAL_CHARS, at most 249, not . and ..).
+// DecodeName validates a name against Kafka's rules for topic names
+// (clients/.../internals/Topic.java): only LEGAL_CHARS, at most 249 characters, and neither "." nor
+// "..".
 func DecodeName(text string) (string, error) {
-	const most = 249
+	const maxLength = 249
 	switch {
 	case text == "" || text == "." || text == "..":
 		return "", errors.New("is not a name; write letters, digits, '.', '_' and '-'")
-	case len(text) > most:
-		return "", fmt.Errorf("has %d characters; a name has at most %d", len(text), most)
+	case len(text) > maxLength:
+		return "", fmt.Errorf("has %d characters; a name has at most %d", len(text), maxLength)
 	}
 	for _, c := range text {
 		if !IsNameRune(c) {

@@ -15,39 +15,39 @@ import (
 	"time"
 )
 
-// Forever is the length of something that never ends: a fault without a
-// duration, a timeout that does not exist. Zero never means unlimited.
+// Forever is the duration of something that never ends, such as a fault without a duration or a
+// disabled timeout. Zero never means unlimited.
 const Forever = time.Duration(math.MaxInt64)
 
 // Unbounded is a size or a count without a limit.
 const Unbounded = math.MaxInt64
 
-// The largest quantities that a file may hold. They keep the sums and products
-// that the models form of them inside 63 bits: a century is 3.2e18 ns of 9.2e18.
+// The largest quantities that a scenario file may contain. They keep the sums and products that the
+// models compute within 63 bits: a century is 3.2e18 ns, and the limit is 9.2e18.
 const (
 	MaxDuration = 100 * 365 * 24 * time.Hour
 	MaxSize     = 1 << 50 // 1 PiB
 	MaxRate     = 1e9     // records per second
 )
 
-// Parts of the patterns of the JSON Schema.
+// Fragments of the regular expressions in the JSON Schema.
 const (
 	numberPattern   = `(\d+(\.\d*)?|\.\d+)`
 	timeUnitPattern = `(ns|us|µs|μs|ms|s|min|h|d)`
 )
 
-// A Unit is a unit as written and how many base units one of it is.
+// A Unit is a unit's name and its size in base units.
 type Unit struct {
 	Name   string
 	Factor float64
 }
 
-// A Kind is a kind of number with a unit.
+// A Kind is a kind of quantity, such as a duration or a size, together with its units.
 type Kind struct {
-	Noun     string // a duration
-	Example  string // 2 min
-	UnitList string // the units, as a message lists them
-	Pattern  string // of the JSON Schema, without anchors
+	Noun     string // name in messages, such as "a duration"
+	Example  string // example value in messages, such as "2 min"
+	UnitList string // list of units for messages
+	Pattern  string // regular expression for the JSON Schema, without anchors
 	units    []Unit
 }
 
@@ -115,13 +115,13 @@ func RateKind() Kind {
 	return kind
 }
 
-// likelyUnit is what somebody who wrote a unit that does not exist most likely
-// meant; "" when nothing is likely.
-func likelyUnit(written string) string {
-	if likely := likelyBandwidth(written); likely != "" {
-		return likely
+// suggestUnit returns the unit that the user most likely meant by an unknown unit, or "" if there
+// is no likely one.
+func suggestUnit(unitName string) string {
+	if suggestion := suggestBandwidthUnit(unitName); suggestion != "" {
+		return suggestion
 	}
-	switch strings.ToLower(written) {
+	switch strings.ToLower(unitName) {
 	case "m":
 		return "min for minutes, ms for milliseconds"
 	case "mins", "minute", "minutes":
@@ -166,9 +166,10 @@ func likelyUnit(written string) string {
 	return ""
 }
 
-// likelyBandwidth is likelyUnit for what networks are measured in, where a small b is a bit.
-func likelyBandwidth(written string) string {
-	switch written {
+// suggestBandwidthUnit implements suggestUnit for network bandwidth units, in which a lower-case b
+// means bits.
+func suggestBandwidthUnit(unitName string) string {
+	switch unitName {
 	case "Kb/s", "Kbps", "kbps", "Kbit/s", "kbit/s":
 		return "KB/s, of which 1 is 8 kbit/s"
 	case "Mb/s", "Mbps", "mbps", "Mbit/s", "mbit/s":
@@ -176,24 +177,24 @@ func likelyBandwidth(written string) string {
 	case "Gb/s", "Gbps", "gbps", "Gbit/s", "gbit/s":
 		return "GB/s, of which 1 is 8 Gbit/s"
 	case "KBps", "kBps", "MBps", "GBps":
-		return strings.ToUpper(written[:2]) + "/s"
+		return strings.ToUpper(unitName[:2]) + "/s"
 	}
 	return ""
 }
 
-// parse reads text as one number with a unit, in base units (ns for durations).
-// A zero needs no unit. The error continues a sentence that began with the text.
+// parse parses text as one number with a unit and returns it in base units (nanoseconds for
+// durations). Zero needs no unit. The error is phrased to follow the input text in a sentence.
 func (k Kind) parse(text string) (float64, error) {
 	number, rest := CutNumber(text)
 	if number == "" {
-		return 0, k.wrong("is not " + k.Noun)
+		return 0, k.syntaxError("is not " + k.Noun)
 	}
 	if plain := StripSeparators(text); plain != text {
 		return 0, fmt.Errorf("has its digits in groups; write %s", plain)
 	}
 	value, err := strconv.ParseFloat(number, 64)
 	if err != nil {
-		return 0, k.wrong(fmt.Sprintf("begins with %s, which is not a number", Quote(number)))
+		return 0, k.syntaxError(fmt.Sprintf("begins with %s, which is not a number", Quote(number)))
 	}
 	name := rest
 	if before, after, ok := strings.Cut(rest, "/"); ok {
@@ -203,41 +204,42 @@ func (k Kind) parse(text string) (float64, error) {
 		if number == "0" {
 			return 0, nil
 		}
-		return 0, k.wrong("has no unit")
+		return 0, k.syntaxError("has no unit")
 	}
 	for _, u := range k.units {
 		if u.Name == name {
 			return value * u.Factor, nil
 		}
 	}
-	likely := likelyUnit(name)
+	suggestion := suggestUnit(name)
 	if slices.ContainsFunc(k.units, func(u Unit) bool { return u.Name == name+"/s" }) {
-		likely = name + "/s"
+		suggestion = name + "/s"
 	}
 	for _, u := range k.units {
-		if u.Name == likely {
-			return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), number+strings.Repeat(" ", spacing(likely))+likely)
+		if u.Name == suggestion {
+			return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), number+strings.Repeat(" ", spacesBeforeUnit(suggestion))+suggestion)
 		}
 	}
-	if likely != "" {
-		return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), likely)
+	if suggestion != "" {
+		return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), suggestion)
 	}
-	return 0, k.wrong("has the unknown unit " + Quote(name))
+	return 0, k.syntaxError("has the unknown unit " + Quote(name))
 }
 
-// spacing is how many spaces stand before a unit: none before those of a rate of records.
-func spacing(name string) int {
+// spacesBeforeUnit returns the number of spaces between a number and its unit: 0 for record rates
+// such as 2000/s, and 1 otherwise.
+func spacesBeforeUnit(name string) int {
 	if !strings.Contains(name, "B") && (strings.HasSuffix(name, "/s") || strings.HasSuffix(name, "/min")) {
 		return 0
 	}
 	return 1
 }
 
-func (k Kind) wrong(what string) error {
+func (k Kind) syntaxError(what string) error {
 	return fmt.Errorf("%s; write %s such as %s (units: %s)", what, k.Noun, k.Example, k.UnitList)
 }
 
-// CutNumber cuts text after the unsigned decimal number that it begins with.
+// CutNumber splits text after its leading unsigned decimal number.
 func CutNumber(text string) (number, rest string) {
 	end := strings.IndexFunc(text, func(r rune) bool { return (r < '0' || r > '9') && r != '.' })
 	if end < 0 {
@@ -246,8 +248,8 @@ func CutNumber(text string) (number, rest string) {
 	return text[:end], strings.TrimLeft(text[end:], " ")
 }
 
-// StripSeparators is text without what stands between groups of three digits in the
-// number that it begins with: 1,000/s is 1000/s.
+// StripSeparators removes the thousands separators from the number at the start of text, so that
+// 1,000/s becomes 1000/s.
 func StripSeparators(text string) string {
 	digits := func(s string) int {
 		if n := strings.IndexFunc(s, func(r rune) bool { return r < '0' || r > '9' }); n >= 0 {
@@ -269,15 +271,15 @@ func StripSeparators(text string) string {
 	return plain + rest
 }
 
-// DecodeDuration reads durations such as 2 min, 0.5 ms and 1 h 30 min; units may
-// only get smaller. A bare 0 is a duration.
+// DecodeDuration parses durations such as 2 min, 0.5 ms and 1 h 30 min. Units must be in descending
+// order. A bare 0 is also valid.
 func DecodeDuration(text string) (time.Duration, error) {
 	if clock, err := time.Parse("15:04", strings.TrimSpace(text)); err == nil {
 		since := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
 		return 0, fmt.Errorf("is a time of day; write %s, counted from the beginning", FormatDuration(since))
 	}
 	kind := DurationKind()
-	// Whole nanoseconds are added as integers: a float64 is exact for 104 days only.
+	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.
 	var total time.Duration
 	smallest := math.Inf(1)
 	for rest := strings.TrimSpace(text); ; {
@@ -310,7 +312,7 @@ func DecodeDuration(text string) (time.Duration, error) {
 	return total, nil
 }
 
-// unitScale is the factor of the unit that part ends in; 1 without one.
+// unitScale returns the factor of the unit that part ends with, or 1 if it has no unit.
 func unitScale(kind Kind, part string) float64 {
 	_, rest := CutNumber(strings.TrimSpace(part))
 	for _, u := range kind.units {
@@ -321,7 +323,7 @@ func unitScale(kind Kind, part string) float64 {
 	return 1
 }
 
-// DecodeBytes reads an amount of data such as 1 KiB, in bytes.
+// DecodeBytes parses a size such as 1 KiB and returns it in bytes.
 func DecodeBytes(text string) (int64, error) {
 	value, err := SizeKind().parse(strings.TrimSpace(text))
 	switch {
@@ -335,7 +337,7 @@ func DecodeBytes(text string) (int64, error) {
 	return int64(value), nil
 }
 
-// DecodeByteRate reads a throughput such as 40 MB/s, in bytes per second.
+// DecodeByteRate parses a throughput such as 40 MB/s and returns it in bytes per second.
 func DecodeByteRate(text string) (float64, error) {
 	value, err := ByteRateKind().parse(strings.TrimSpace(text))
 	if err == nil && value > MaxSize {
@@ -344,7 +346,7 @@ func DecodeByteRate(text string) (float64, error) {
 	return value, err
 }
 
-// DecodeRate reads a frequency such as 2000/s, 1M/s or 120/min, in 1/s.
+// DecodeRate parses a rate such as 2000/s, 1M/s or 120/min and returns it in events per second.
 func DecodeRate(text string) (float64, error) {
 	value, err := RateKind().parse(strings.TrimSpace(text))
 	if err == nil && value > MaxRate {
@@ -353,7 +355,7 @@ func DecodeRate(text string) (float64, error) {
 	return value, err
 }
 
-// DecodeNumber reads a plain number such as 0.9 or 1e-6.
+// DecodeNumber parses a plain number such as 0.9 or 1e-6.
 func DecodeNumber(text string) (float64, error) {
 	value, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.IsInf(value, 0) || math.IsNaN(value) || strings.ContainsAny(text, "xXpP_") {
@@ -362,7 +364,7 @@ func DecodeNumber(text string) (float64, error) {
 	return value, nil
 }
 
-// DecodeRatio reads a share such as 5 % or 0.05; both are 0.05.
+// DecodeRatio parses a ratio such as 5 % or 0.05, both of which give 0.05.
 func DecodeRatio(text string) (float64, error) {
 	number, percent := strings.CutSuffix(strings.TrimSpace(text), "%")
 	value, err := DecodeNumber(strings.TrimRight(number, " "))

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestDurations(t *testing.T) {
+func TestDecodeDuration(t *testing.T) {
 	t.Parallel()
 	good := map[string]time.Duration{
 		"0": 0, "0 s": 0, "1 ns": 1, "1 us": time.Microsecond, "1 µs": time.Microsecond, "1 μs": time.Microsecond,
@@ -34,7 +34,7 @@ func TestDurations(t *testing.T) {
 	}
 }
 
-func TestSizesDifferByPrefix(t *testing.T) {
+func TestDecodeBytesDistinguishesDecimalAndBinaryUnits(t *testing.T) {
 	t.Parallel()
 	good := map[string]int64{
 		"0": 0, "1 B": 1, "1 KB": 1000, "1 KiB": 1024, "1.5 KiB": 1536, "64 MiB": 64 << 20, "64MB": 64_000_000,
@@ -55,7 +55,7 @@ func TestSizesDifferByPrefix(t *testing.T) {
 	}
 }
 
-func TestRatesAndRatios(t *testing.T) {
+func TestDecodeRatesAndRatios(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]float64{
 		"0": 0, "2000/s": 2000, "1M/s": 1e6, "500k/s": 5e5, "120/min": 2, "3600/h": 1, "86400/d": 1, "1.5k/s": 1500,
@@ -99,8 +99,8 @@ func TestRatesAndRatios(t *testing.T) {
 	}
 }
 
-// What a message spells, a file may say.
-func TestSpelledQuantitiesAreReadBack(t *testing.T) {
+// A duration that a message prints must be valid in a scenario file.
+func TestFormattedQuantitiesRoundTrip(t *testing.T) {
 	t.Parallel()
 	for _, d := range []time.Duration{0, 1, 1500, 90 * time.Second, 25 * time.Hour, MaxDuration, 1234567890123456789} {
 		if got, err := DecodeDuration(FormatDuration(d)); err != nil || got != d {

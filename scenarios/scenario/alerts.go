@@ -5,34 +5,36 @@ import (
 	"time"
 )
 
-// AddAlerts is the path of an override that adds a rule file to those that the scenario names: --alerts.
-const AddAlerts = "alerts+"
+// AddAlertsPath is the override path that appends a rule file to the scenario's alert rule files.
+// The --alerts flag uses it.
+const AddAlertsPath = "alerts+"
 
-// A RuleFile is a file of Prometheus' rules. What it says is package alerts' to read.
+// A RuleFile is a Prometheus rule file. Package alerts parses its text.
 type RuleFile struct {
 	Name string `json:"-"`
 	Text string
 }
 
-// A Label is a name and a value, as Prometheus has them.
+// A Label is a Prometheus label: a name and a value.
 type Label struct{ Name, Value string }
 
-// Scrape is how Prometheus scrapes the clusters.
+// Scrape describes how Prometheus scrapes the clusters.
 type Scrape struct {
-	Interval time.Duration `json:",omitempty"` // 0: the usual one
-	Labels   []Label       `json:",omitempty"` // of all targets
-	Jobs     []Label       `json:",omitempty"` // what the user calls a job, by its usual name
+	Interval time.Duration `json:",omitempty"` // 0 means the default of 15 s
+	Labels   []Label       `json:",omitempty"` // labels added to all targets
+	Jobs     []Label       `json:",omitempty"` // maps default job names to the user's job names
 }
 
-// Every is the time between two scrapes; 15 s is that of Prometheus' example configuration.
-func (s *Scrape) Every() time.Duration {
+// EffectiveInterval returns the time between two scrapes. The default of 15 s comes from
+// Prometheus' example configuration.
+func (s *Scrape) EffectiveInterval() time.Duration {
 	if s.Interval == 0 {
 		return 15 * time.Second
 	}
 	return s.Interval
 }
 
-// The usual names of jobs.
+// Default names of Prometheus scrape jobs.
 const (
 	JobKafka    = "kafka"
 	JobExporter = "kafka-exporter"
@@ -42,27 +44,28 @@ const (
 	JobClients  = "kafka-clients"
 )
 
-// Job is what the user calls a job.
-func (s *Scrape) Job(usual string) string {
-	if i := slices.IndexFunc(s.Jobs, func(l Label) bool { return l.Name == usual }); i >= 0 {
+// JobName returns the user's name for the scrape job with the given default name.
+func (s *Scrape) JobName(defaultName string) string {
+	if i := slices.IndexFunc(s.Jobs, func(l Label) bool { return l.Name == defaultName }); i >= 0 {
 		return s.Jobs[i].Value
 	}
-	return usual
+	return defaultName
 }
 
-// An AlertObjective is what an objective such as alert(ConsumerLagHigh{consumergroup=billing}) < 5 min has beside
-// its comparison.
+// An AlertObjective selects the alert in an objective such as
+// alert(ConsumerLagHigh{consumergroup=billing}) < 5 min.
 type AlertObjective struct {
 	Rule   string
-	Labels []Label `json:",omitempty"` // that the alert has
-	Never  bool    `json:",omitempty"` // == none
+	Labels []Label `json:",omitempty"` // labels that the alert must have
+	Never  bool    `json:",omitempty"` // the alert must never fire (== none)
 }
 
-// SameButAlerts reports whether two scenarios differ in nothing but how they are watched and judged.
-func (s *Spec) SameButAlerts(other *Spec) bool {
-	bare := func(x Spec) string {
+// EqualIgnoringAlerts reports whether two scenarios are equal apart from their alert rules, scrape
+// settings, objectives, seed and number of replications.
+func (s *Spec) EqualIgnoringAlerts(other *Spec) bool {
+	hashWithoutAlerts := func(x Spec) string {
 		x.Alerts, x.Scrape, x.Objectives, x.Seed, x.Replications = nil, Scrape{}, nil, 0, 0
 		return x.ComputeHash()
 	}
-	return bare(*s) == bare(*other)
+	return hashWithoutAlerts(*s) == hashWithoutAlerts(*other)
 }

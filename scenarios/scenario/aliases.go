@@ -12,8 +12,8 @@ import (
 type (
 	// Problem is a mistake in a scenario file, or a warning, with its position.
 	Problem = diag.Problem
-	// Plane is a set of models.
-	Plane = diag.Plane
+	// ModelSet is a bit set of simulation models.
+	ModelSet = diag.ModelSet
 
 	// Setting is one Kafka setting as it was written.
 	Setting = kafkaconfig.Setting
@@ -47,8 +47,8 @@ const (
 
 // The batch model and the flow model.
 const (
-	BatchPlane = diag.BatchPlane
-	FlowPlane  = diag.FlowPlane
+	BatchModel = diag.BatchModel
+	FlowModel  = diag.FlowModel
 )
 
 // Client libraries.

@@ -10,25 +10,25 @@ import (
 type Cluster struct {
 	Name        string
 	Version     Version
-	Brokers     []Broker // ids 1..n in order
-	Controllers int      // dedicated controllers (ids from 101); 0 = combined mode
-	Combined    int      `json:",omitempty"` // brokers that are controllers too; 0: as many as usual
-	// ControllerRacks are the racks that the dedicated controllers stand in.
+	Brokers     []Broker // ordered by ID, 1..n
+	Controllers int      // number of dedicated controllers (IDs from 101); 0 means combined mode
+	Combined    int      `json:",omitempty"` // number of brokers that are also controllers; 0 means the default
+	// ControllerRacks holds the rack of each dedicated controller.
 	ControllerRacks []string `json:",omitempty"`
-	Fleet           Fleet    `json:"-"` // what fails of it at random, which Faults has; the zero one: what the file says
-	ELR             bool     // feature eligible.leader.replicas.version = 1
+	Fleet           Fleet    `json:"-"` // preset that adds random faults to Spec.Faults; zero if there is none
+	ELR             bool     // whether the feature eligible.leader.replicas.version is 1
 	Config          BrokerConfig
 	Settings        []Setting        `json:",omitempty"` // Config as written, for real brokers; not part of the hash
-	Others          []Setting        `json:"-"`          // what stands beside them: it became keys, or changes no answer
-	Added           int              `json:",omitempty"` // how many of the last Brokers come with add_brokers
-	Operator        *operator.Config `json:",omitempty"` // nil: nobody watches it
-	Strimzi         *StrimziNames    `json:"-"`          // nil: the cluster is not read from manifests
+	OtherSettings   []Setting        `json:"-"`          // settings that were converted to scenario keys or that the models ignore
+	Added           int              `json:",omitempty"` // number of trailing Brokers that add_brokers faults add
+	Operator        *operator.Config `json:",omitempty"` // nil if no operator manages the cluster
+	Strimzi         *StrimziNames    `json:"-"`          // nil unless the cluster was imported from manifests
 }
 
 // Version is a Kafka release line.
 type Version uint8
 
-// The release lines whose behaviour differs in the model (kafka.md 0.1).
+// Kafka release lines whose behaviour differs in the models (docs/kafka.md 0.1).
 const (
 	V40 Version = iota + 1
 	V41
@@ -38,15 +38,16 @@ const (
 
 // A Broker is a Kafka broker and the machine it runs on.
 type Broker struct {
-	ID       int // 1..n
+	ID       int // broker ID, 1..n
 	Rack     string
 	Hardware *Hardware
 }
 
-// Voters is how many controllers a cluster has: its dedicated ones, or in combined mode
-// as many of its brokers as it says, or as make an odd quorum of three at most.
-func (c *Cluster) Voters() int {
-	switch n := len(c.Founders()); {
+// VoterCount returns the number of controllers in the cluster's quorum. This is the number of
+// dedicated controllers, or in combined mode the configured number of brokers. By default it is 3,
+// or 1 if there are fewer than three brokers.
+func (c *Cluster) VoterCount() int {
+	switch n := len(c.InitialBrokers()); {
 	case c.Controllers > 0:
 		return c.Controllers
 	case c.Combined > 0:
@@ -58,25 +59,25 @@ func (c *Cluster) Voters() int {
 	}
 }
 
-// VotingBrokers are the brokers that are controllers too in combined mode, counted from 0
-// and ascending: the first one of each rack, then the second ones, as somebody chooses them
-// who wants the quorum to outlive a rack. Without racks they are the first brokers.
+// VotingBrokers returns the zero-based indexes of the brokers that are also controllers in combined
+// mode, in ascending order. It picks the first broker of each rack, then the second, and so on, so
+// that the quorum survives the loss of a rack. Without racks it picks the first brokers.
 func (c *Cluster) VotingBrokers() []int {
-	taken := make(map[string]int)
-	turn := make([]int, len(c.Founders())) // how many brokers of its rack come before each
-	order := make([]int, len(turn))
-	for i := range turn {
+	countByRack := make(map[string]int)
+	indexInRack := make([]int, len(c.InitialBrokers())) // for each broker, the number of earlier brokers in its rack
+	order := make([]int, len(indexInRack))
+	for i := range indexInRack {
 		rack := c.Brokers[i].Rack
-		turn[i], order[i] = taken[rack], i
-		taken[rack]++
+		indexInRack[i], order[i] = countByRack[rack], i
+		countByRack[rack]++
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return turn[a] - turn[b] })
-	voters := order[:c.Voters()]
+	slices.SortStableFunc(order, func(a, b int) int { return indexInRack[a] - indexInRack[b] })
+	voters := order[:c.VoterCount()]
 	slices.Sort(voters)
 	return voters
 }
 
-// Racks are the racks that brokers stand in, in the order in which they first appear.
+// Racks returns the brokers' racks in order of first appearance.
 func (c *Cluster) Racks() []string {
 	var racks []string
 	seen := make(map[string]bool)
@@ -89,34 +90,34 @@ func (c *Cluster) Racks() []string {
 	return racks
 }
 
-// AllRacks are the names of the racks that brokers or dedicated controllers stand in,
-// ascending.
+// AllRacks returns the sorted names of the racks that contain a broker or a dedicated controller.
 func (c *Cluster) AllRacks() []string {
 	racks := append(c.Racks(), c.ControllerRacks...)
 	slices.Sort(racks)
 	return slices.DeleteFunc(slices.Compact(racks), func(rack string) bool { return rack == "" })
 }
 
-// TakenAlong are the dedicated controllers (ids from 101) that a fault hits because its target t
-// is their rack: what ends or parts whole racks, and not what happens to brokers. Between two
-// sides, a controller that the fault names itself stands where it is named.
-func (f *Fault) TakenAlong(c *Cluster, t *Target) []int {
+// AffectedControllers returns the IDs (from 101) of the dedicated controllers that the fault
+// affects because the target t is their rack. Only rack losses and network faults affect them;
+// broker faults do not. If a fault between two sides names a controller explicitly, the controller
+// belongs to the side that names it.
+func (f *Fault) AffectedControllers(c *Cluster, t *Target) []int {
 	if t.Kind != TargetRack || f.Kind != RackLoss && f.Kind != NetworkPartition && f.Kind != NetworkDelay && f.Kind != NetworkLoss {
 		return nil
 	}
 	var ids []int
 	for i, rack := range c.ControllerRacks {
-		named := func(o Target) bool {
+		namesController := func(o Target) bool {
 			return o.Kind == TargetController && o.Node == 101+i || o.Kind == TargetActiveController
 		}
-		if rack == t.Rack && !slices.ContainsFunc(f.Between[0], named) && !slices.ContainsFunc(f.Between[1], named) {
+		if rack == t.Rack && !slices.ContainsFunc(f.Between[0], namesController) && !slices.ContainsFunc(f.Between[1], namesController) {
 			ids = append(ids, 101+i)
 		}
 	}
 	return ids
 }
 
-// VoterRacks is the rack of each controller.
+// VoterRacks returns the rack of each controller.
 func (c *Cluster) VoterRacks() []string {
 	if c.Controllers > 0 {
 		return c.ControllerRacks
@@ -128,8 +129,8 @@ func (c *Cluster) VoterRacks() []string {
 	return racks
 }
 
-// VotersIn is how many controllers stand in a rack.
-func (c *Cluster) VotersIn(rack string) int {
+// VoterCountInRack returns the number of controllers in a rack.
+func (c *Cluster) VoterCountInRack(rack string) int {
 	n := 0
 	for _, r := range c.VoterRacks() {
 		if r == rack {
@@ -139,11 +140,11 @@ func (c *Cluster) VotersIn(rack string) int {
 	return n
 }
 
-// spreadControllers are the racks of dedicated controllers that the file does not place: the
-// brokers' racks in turn.
-func (c *Cluster) spreadControllers() []string { return RoundRobinRacks(c.Racks(), c.Controllers) }
+// defaultControllerRacks returns the racks of the dedicated controllers if the scenario does not
+// place them: round-robin over the brokers' racks.
+func (c *Cluster) defaultControllerRacks() []string { return RoundRobinRacks(c.Racks(), c.Controllers) }
 
-// RoundRobinRacks are the racks of n nodes that stand in one after the other.
+// RoundRobinRacks assigns n nodes to racks in round-robin order and returns each node's rack.
 func RoundRobinRacks(racks []string, n int) []string {
 	if len(racks) == 0 || n == 0 {
 		return nil
@@ -155,20 +156,26 @@ func RoundRobinRacks(racks []string, n int) []string {
 	return spread
 }
 
-// Founders are the brokers that topics are placed on when they are created: all but those of add_brokers,
-// which follow them and stand empty until then.
-func (c *Cluster) Founders() []Broker { return c.Brokers[:len(c.Brokers)-c.Added] }
+// InitialBrokers returns the brokers on which topics are placed at creation. It excludes the
+// brokers of add_brokers faults, which come last in Brokers and are empty until they are added.
+func (c *Cluster) InitialBrokers() []Broker { return c.Brokers[:len(c.Brokers)-c.Added] }
 
-// GroupsStart reports whether __consumer_offsets can be made, without which no group finds its
-// coordinator: offsets.topic.replication.factor brokers have ever registered, fenced or not
-// (StripedReplicaPlacer.place). A broker asks for the topic at each FindCoordinator and is
-// refused again and again (KafkaApis.getCoordinator, INVALID_REPLICATION_FACTOR).
-func (c *Cluster) GroupsStart() bool { return c.Config.OffsetsReplicationFactor <= len(c.Founders()) }
+// CanCreateOffsetsTopic reports whether __consumer_offsets can be created. Without that topic no
+// group finds its coordinator. Creation requires that offsets.topic.replication.factor brokers have
+// registered, fenced or not (StripedReplicaPlacer.place). Otherwise a broker tries to create the
+// topic on each FindCoordinator request and fails every time (KafkaApis.getCoordinator,
+// INVALID_REPLICATION_FACTOR).
+func (c *Cluster) CanCreateOffsetsTopic() bool {
+	return c.Config.OffsetsReplicationFactor <= len(c.InitialBrokers())
+}
 
-// Replaces reports whether the cluster's operator replaces brokers.
-func (c *Cluster) Replaces() bool { return c.Operator != nil && c.Operator.ReplaceAfter != Forever }
+// ReplacesBrokers reports whether the cluster has an operator that replaces failed brokers.
+func (c *Cluster) ReplacesBrokers() bool {
+	return c.Operator != nil && c.Operator.ReplaceAfter != Forever
+}
 
-// Operated reports whether a fault is a rolling restart that its cluster's operator does.
-func (s *Spec) Operated(f *Fault) bool {
+// IsOperatorRestart reports whether a fault is a rolling restart of brokers that the cluster's
+// operator performs.
+func (s *Spec) IsOperatorRestart(f *Fault) bool {
 	return f.Kind == RollingRestart && f.Target.Kind != TargetMember && s.Clusters[f.Target.Cluster].Operator != nil
 }

@@ -7,7 +7,7 @@ type StrimziNames struct {
 	// Brokers and Controllers are the pods in the order of the simulated nodes. Controllers has only
 	// the pods that are not brokers.
 	Brokers, Controllers []StrimziPod
-	NextID               int // above every node ID in use
+	NextID               int // higher than every node ID in use
 }
 
 // A StrimziPod is a node of a node pool. Strimzi names it CLUSTER-POOL-ID.

@@ -10,27 +10,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// CommitMode is when a group commits offsets.
+// CommitMode determines when a consumer group commits offsets.
 type CommitMode uint8
 
 // Commit modes (docs/contract.md).
 const (
-	CommitAfterProcessing  CommitMode = iota + 1 // the client's automatic commit of processed positions
-	CommitAfterEachPoll                          // a commit after every processed poll
-	CommitBeforeProcessing                       // the position is committed when records are handed out
+	CommitAfterProcessing  CommitMode = iota + 1 // the client auto-commits processed positions
+	CommitAfterEachPoll                          // commits after each poll has been processed
+	CommitBeforeProcessing                       // commits when a poll returns the records
 )
 
-// Delivery is what becomes of records whose member dies.
+// Delivery is a consumer group's delivery guarantee: what happens to records when their consumer
+// dies.
 type Delivery uint8
 
-// The deliveries. AtLeastOnce is what a group has by its CommitMode unless that is CommitBeforeProcessing.
+// Delivery guarantees. By default a group has AtLeastOnce, unless its CommitMode is
+// CommitBeforeProcessing.
 const (
-	AtMostOnce  Delivery = iota + 1 // processed when their offsets are committed, and not before
-	AtLeastOnce                     // committed when they are processed
-	ExactlyOnce                     // what a member reads and what it writes are one transaction
+	AtMostOnce  Delivery = iota + 1 // records are processed only after their offsets are committed
+	AtLeastOnce                     // offsets are committed after the records are processed
+	ExactlyOnce                     // a consumer's reads and writes form one transaction
 )
 
-// Distribution is the law of a random duration.
+// Distribution is the probability distribution of a random duration.
 type Distribution uint8
 
 // Distributions of the processing time.
@@ -42,77 +44,82 @@ const (
 
 // A Group is a consumer group.
 type Group struct {
-	Name       string
-	Cluster    int
-	Topics     []int // indices in Spec.Topics, ascending, each once
-	Members    int   // consumers at the start, and always without an autoscaler
-	Protocol   Protocol
-	Processing Processing
-	Commit     CommitMode
-	Delivery   Delivery `json:",omitempty"` // AtMostOnce or ExactlyOnce; 0: as Commit says
-	Client     Client
-	Config     ConsumerConfig
-	Settings   []Setting         `json:",omitempty"` // Config as written, for real clients; not part of the hash
-	Options    []Setting         `json:"-"`          // client_options as written
-	Others     []Setting         `json:"-"`          // as of a cluster
-	Autoscaler *autoscale.Config // nil: Members is fixed
-	// Startup is how long a member takes from the start of its process until it joins;
-	// those that are there at the beginning have started before.
+	Name          string
+	Cluster       int
+	Topics        []int // indexes into Spec.Topics, ascending and unique
+	Members       int   // initial number of consumers; constant without an autoscaler
+	Protocol      Protocol
+	Processing    Processing
+	Commit        CommitMode
+	Delivery      Delivery `json:",omitempty"` // AtMostOnce or ExactlyOnce; 0 means that Commit decides
+	Client        Client
+	Config        ConsumerConfig
+	Settings      []Setting         `json:",omitempty"` // Config as written, for real clients; not part of the hash
+	ClientOptions []Setting         `json:"-"`          // client_options as written
+	OtherSettings []Setting         `json:"-"`          // settings that were converted to scenario keys or that the models ignore
+	Autoscaler    *autoscale.Config // nil if the number of members is fixed
+	// Startup is the time from the start of a member's process until it joins the group. The
+	// initial members have already started when the run begins.
 	Startup time.Duration `json:",omitempty"`
-	Forward *int          `json:",omitempty"` // the topic into which it copies what it reads; nil: none
-	// Writer is the producer with which each member writes there. It has the records that the group reads, and no
-	// rate and size of its own.
-	Writer *Producer `json:",omitempty"`
-	State  *State    `json:",omitempty"` // nil: it keeps none
-	Nodes  *Nodes    `json:",omitempty"` // nil: there is always room for a member
-	// Concurrency is the number of consumers in each pod; 0 stands for 1. Members is a multiple of it.
-	// The Autoscaler's limits and the room on Nodes count pods.
+	Forward *int          `json:",omitempty"` // index of the topic to which the group forwards records; nil if none
+	// Writer is the producer with which each member writes to the Forward topic. It sends the
+	// records that the group consumes and has no rate or record size of its own.
+	Writer *Producer   `json:",omitempty"`
+	State  *GroupState `json:",omitempty"` // nil if the group is stateless
+	Nodes  *NodePool   `json:",omitempty"` // nil if node capacity is unlimited
+	// Concurrency is the number of consumers in each pod; 0 means 1. Members is a multiple of it.
+	// The Autoscaler's limits and the capacity of Nodes count pods.
 	Concurrency int `json:",omitempty"`
 	// MembersAreConsumers is true if Concurrency was imported from a file, so that the scenario's members
 	// key counts consumers instead of pods.
 	MembersAreConsumers bool `json:"-"`
 }
 
-// MostMembers is how many members the group may have at a time.
-func (g *Group) MostMembers() int {
+// MaxMembers returns the largest number of members that the group can have at one time.
+func (g *Group) MaxMembers() int {
 	if g.Autoscaler == nil {
 		return g.Members
 	}
-	return max(g.Members, g.Autoscaler.Max*g.PerPod())
+	return max(g.Members, g.Autoscaler.Max*g.ConsumersPerPod())
 }
 
-// Processing is the work on one record.
+// Processing describes the work that a consumer does for each record.
 type Processing struct {
-	Time         time.Duration // mean
+	Time         time.Duration // mean processing time per record
 	Distribution Distribution
-	P99          time.Duration // lognormal only; 0 otherwise
+	P99          time.Duration // 99th percentile if lognormal; 0 otherwise
 	Threads      int
-	Calls        []int         `json:",omitempty"` // of services, one after the other, as indices in Spec.Services
-	Waits        time.Duration `json:"-"`          // for them on average, while they have free threads
-	Failing      *Failing      `json:",omitempty"` // nil: no record fails
+	Calls        []int               `json:",omitempty"` // indexes into Spec.Services of the services called, in call order
+	ServiceWait  time.Duration       `json:"-"`          // mean time waiting for service calls while the services have free threads
+	Failing      *ProcessingFailures `json:",omitempty"` // nil if processing never fails
 }
 
-// workerSession is how long Connect's workers wait for one that is silent: session.timeout.ms of DistributedConfig.java.
-const workerSession = 10 * time.Second
+// connectSessionTimeout is how long Kafka Connect waits for an unresponsive worker
+// (session.timeout.ms in DistributedConfig.java).
+const connectSessionTimeout = 10 * time.Second
 
-// MovesTasks reports whether members are tasks of Kafka Connect, which others of its workers can take over.
-func (g *Group) MovesTasks() bool { return g.Config.TaskDelay > 0 && g.MostMembers() > 1 }
+// CanReassignConnectTasks reports whether the group's members are Kafka Connect tasks that other
+// workers can take over.
+func (g *Group) CanReassignConnectTasks() bool { return g.Config.TaskDelay > 0 && g.MaxMembers() > 1 }
 
-// TasksReturn is when a task starts again whose worker is lost at a time: when scheduled.rebalance.max.delay.ms is over since
-// the first one was lost, and not before, though its worker may be back (handleLostAssignments of
-// IncrementalCooperativeAssignor.java). Those that were lost earlier return at the time before.
-func (g *Group) TasksReturn(f *Fault, at, before time.Duration) time.Duration {
+// TaskRestartTime returns when a Kafka Connect task restarts if its worker is lost at lostAt. Tasks
+// restart scheduled.rebalance.max.delay.ms after the first worker was lost, and no earlier even if
+// the worker is back (handleLostAssignments in IncrementalCooperativeAssignor.java).
+// previousRestart is the restart time of tasks that were lost earlier.
+func (g *Group) TaskRestartTime(f *Fault, lostAt, previousRestart time.Duration) time.Duration {
 	if f.Kind == ConsumerCrash {
-		at += workerSession
+		lostAt += connectSessionTimeout
 	}
-	if delay := g.Config.TaskDelay; at >= before || at < before-delay {
-		return at + delay
+	if delay := g.Config.TaskDelay; lostAt >= previousRestart || lostAt < previousRestart-delay {
+		return lostAt + delay
 	}
-	return before
+	return previousRestart
 }
 
-// MigratesAt is from when members of a group start with the consumer protocol instead of the group's own; Forever: never.
-func (s *Spec) MigratesAt(group int) time.Duration {
+// ProtocolMigrationTime returns the time from which a group's members start with the KIP-848
+// consumer protocol instead of the group's configured protocol. It returns Forever if the group
+// never migrates.
+func (s *Spec) ProtocolMigrationTime(group int) time.Duration {
 	at := Forever
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Protocol != 0 && f.Target.Group == group {
@@ -122,8 +129,9 @@ func (s *Spec) MigratesAt(group int) time.Duration {
 	return at
 }
 
-// Migrated is a group as those members have it: without the settings that the broker decides now.
-func (s *Spec) Migrated(group int) Group {
+// MigratedGroup returns a copy of a group as it is after migrating to the KIP-848 consumer
+// protocol, without the settings that the broker controls in that protocol.
+func (s *Spec) MigratedGroup(group int) Group {
 	g := s.Groups[group]
 	g.Protocol, g.Config.Assignor = ConsumerProtocol, StickyAssignor
 	g.Config.ApplyBrokerConfig(g.Protocol, &s.Clusters[g.Cluster].Config)
@@ -140,10 +148,11 @@ type FetchWait struct {
 	LimitsThroughput bool
 }
 
-// FetchWaitOf estimates the fetch wait of a group with the given number of members, assuming that
-// partitions and load are spread evenly. A broker answers once the partitions of a fetch have
-// fetch.min.bytes together, and each counts up to max.partition.fetch.bytes (DelayedFetch.tryComplete).
-func (s *Spec) FetchWaitOf(g *Group, members int) FetchWait {
+// EstimateFetchWait estimates the fetch wait of a group with the given number of members, assuming
+// that partitions and load are spread evenly. A broker responds once the partitions of a fetch have
+// fetch.min.bytes together, and each counts up to max.partition.fetch.bytes
+// (DelayedFetch.tryComplete).
+func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWait {
 	c := &g.Config
 	if c.FetchMinBytes <= 1 || members < 1 {
 		return FetchWait{}
@@ -154,7 +163,7 @@ func (s *Spec) FetchWaitOf(g *Group, members int) FetchWait {
 		n := float64(s.Topics[t].Partitions)
 		partitions, total, busiest = partitions+n, total+n*inflow[t], max(busiest, inflow[t])
 	}
-	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers))) // in flight at a time
+	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers))) // number of concurrent fetch requests
 	limit, longest := float64(c.PartitionFetchMax), c.FetchMaxWait.Seconds()
 	if math.Ceil(partitions/fetches)*limit < float64(c.FetchMinBytes) {
 		return FetchWait{Wait: c.FetchMaxWait, LimitsThroughput: busiest*longest > limit}
@@ -162,24 +171,25 @@ func (s *Spec) FetchWaitOf(g *Group, members int) FetchWait {
 	return FetchWait{Wait: time.Duration(min(longest, float64(c.FetchMinBytes)*fetches/total) * float64(time.Second))}
 }
 
-// A Standby is a topic of another cluster that takes a producer's new records while its
-// own topics acknowledge nothing.
+// A Standby is a topic in another cluster to which a producer fails over while its primary topics
+// acknowledge no records.
 type Standby struct {
-	Topic int           // index in Spec.Topics
-	After time.Duration // without an acknowledgement
-	Back  time.Duration // for which its own topics have been well again
+	Topic int           // index into Spec.Topics
+	After time.Duration // time without an acknowledgement before the producer fails over
+	Back  time.Duration // how long the primary topics must be healthy before it fails back
 }
 
-// A State is what a stateful group keeps, such as windows or sums. It begins again at its
-// last checkpoint, with the state that it had then.
-type State struct {
-	Size       unit.Bytes // of all members together
+// A GroupState describes the state of a stateful consumer group, such as windows or sums. After a
+// failure, processing resumes from the last checkpoint with the state saved there.
+type GroupState struct {
+	Size       unit.Bytes // total state size of all members
 	Checkpoint time.Duration
-	Restore    unit.ByteRate `json:",omitempty"` // how fast a member loads what it takes over
+	Restore    unit.ByteRate `json:",omitempty"` // rate at which a member loads the state that it takes over
 }
 
-// DefaultRestoreRate is half of what RocksDB loads in bulk on a local SSD, 402 MB/s (its wiki, Performance Benchmarks,
-// 7.2.2). Kafka Streams does not load in bulk since 2.6, so that compactions run beside it.
+// DefaultRestoreRate is half of RocksDB's bulk load rate on a local SSD, which is 402 MB/s (RocksDB
+// wiki, Performance Benchmarks, 7.2.2). Kafka Streams has not used bulk loading since 2.6, so
+// compactions run during a restore.
 const DefaultRestoreRate = 200 * unit.ByteRate(unit.MB)
 
 // HasWarmups reports whether the group has state and assigns it with the HighAvailabilityTaskAssignor
@@ -188,20 +198,22 @@ func (g *Group) HasWarmups() bool {
 	return g.State != nil && g.Config.Streams != StreamsConfig{} && g.Protocol != ConsumerProtocol
 }
 
-// A Switch is where a group goes on that moves to a copy of its topics in another cluster. The copy is taken to have every
-// record, so that the topics themselves stand for it.
-type Switch struct {
-	Offsets Offsets
-	// Every is emit.checkpoints.interval.seconds and sync.group.offsets.interval.seconds of MirrorMaker 2.
+// A MirrorSwitch describes where a group resumes when it switches to a mirror of its topics in
+// another cluster. The mirror is assumed to have every record, so the models use the original
+// topics to represent it.
+type MirrorSwitch struct {
+	Offsets SwitchOffsets
+	// Every is MirrorMaker 2's emit.checkpoints.interval.seconds and
+	// sync.group.offsets.interval.seconds.
 	Every time.Duration
 }
 
-// Offsets are those that a group finds there.
-type Offsets uint8
+// SwitchOffsets selects the offsets at which a group resumes after it switches to a mirror cluster.
+type SwitchOffsets uint8
 
-// What it may find.
+// Offsets at which a group can resume in a mirror cluster.
 const (
-	Translated Offsets = iota + 1 // by MirrorMaker 2
-	Latest
-	Earliest
+	TranslatedOffsets SwitchOffsets = iota + 1 // committed offsets as translated by MirrorMaker 2
+	LatestOffsets
+	EarliestOffsets
 )

@@ -6,15 +6,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// StopsAt is the ordinary record that a group reads and can never write, as settings are too small for it; 0 if it
-// can write all.
-func (s *Spec) StopsAt(g *Group) (record unit.Bytes, settings []string) {
+// UnforwardableRecordSize returns the mean size of the records that a group consumes if they are
+// too large for it to forward, along with the settings that are too small. It returns 0 if the
+// group can forward them.
+func (s *Spec) UnforwardableRecordSize(g *Group) (record unit.Bytes, settings []string) {
 	if g.Writer == nil {
 		return 0, nil
 	}
 	for i := range s.Producers {
 		p := &s.Producers[i]
-		if slices.ContainsFunc(p.Writes(), func(t int) bool { return slices.Contains(g.Topics, t) }) {
+		if slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return slices.Contains(g.Topics, t) }) {
 			record = max(record, p.RecordSize.Mean)
 		}
 	}
@@ -30,8 +31,9 @@ func (s *Spec) StopsAt(g *Group) (record unit.Bytes, settings []string) {
 	return record, settings
 }
 
-// Refused says that a member of a group has met a record that it can never write.
-func (s *Spec) Refused(g *Group) string {
+// RejectedRecordMessage returns the message for a group member that has stopped at a record that it
+// can never produce.
+func (s *Spec) RejectedRecordMessage(g *Group) string {
 	if g.Forward == nil {
 		return "a member of group " + g.Name + " stopped at a record that its retry topic or its own producer refuses"
 	}

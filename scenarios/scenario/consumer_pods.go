@@ -11,49 +11,52 @@ import (
 // A pod is one process of a consumer group. It runs Group.Concurrency consumers, which have consecutive
 // numbers. Autoscalers, nodes and rolling restarts count pods; everything else counts consumers.
 
-// PerPod is the number of consumers in each pod, at least 1.
-func (g *Group) PerPod() int { return max(1, g.Concurrency) }
+// ConsumersPerPod returns the number of consumers in each pod, at least 1.
+func (g *Group) ConsumersPerPod() int { return max(1, g.Concurrency) }
 
-// PodsFor is the number of pods that it takes to run the given number of consumers.
-func (g *Group) PodsFor(consumers int) int { return (consumers + g.PerPod() - 1) / g.PerPod() }
+// PodsFor returns the number of pods needed to run the given number of consumers.
+func (g *Group) PodsFor(consumers int) int {
+	return (consumers + g.ConsumersPerPod() - 1) / g.ConsumersPerPod()
+}
 
-// Pods is the number of pods at the start of a run.
-func (g *Group) Pods() int { return g.PodsFor(g.Members) }
+// InitialPods returns the number of pods at the start of a run.
+func (g *Group) InitialPods() int { return g.PodsFor(g.Members) }
 
-// MostPods is the largest number of pods that the group can have.
-func (g *Group) MostPods() int { return g.PodsFor(g.MostMembers()) }
+// MaxPods returns the largest number of pods that the group can have.
+func (g *Group) MaxPods() int { return g.PodsFor(g.MaxMembers()) }
 
-// PodOf is the pod that runs a consumer. Both are numbered from 0.
-func (g *Group) PodOf(consumer int) int { return consumer / g.PerPod() }
+// PodOf returns the pod that runs a consumer. Pods and consumers are numbered from 0.
+func (g *Group) PodOf(consumer int) int { return consumer / g.ConsumersPerPod() }
 
 // ConsumersOf yields the numbers of a pod's consumers.
 func (g *Group) ConsumersOf(pod int) iter.Seq[int] {
 	return func(yield func(int) bool) {
-		for i := range g.PerPod() {
-			if !yield(pod*g.PerPod() + i) {
+		for i := range g.ConsumersPerPod() {
+			if !yield(pod*g.ConsumersPerPod() + i) {
 				return
 			}
 		}
 	}
 }
 
-// MembersValue is the value of the scenario's members key that starts the group with this many pods.
+// MembersValue returns the value of the scenario's members key that starts the group with the given
+// number of pods.
 func (g *Group) MembersValue(pods int) int {
 	if g.MembersAreConsumers {
-		return pods * g.PerPod()
+		return pods * g.ConsumersPerPod()
 	}
 	return pods
 }
 
-// Size describes a number of the group's pods, as GroupSize does.
-func (g *Group) Size(pods int) string { return GroupSize(pods, pods, g.Concurrency) }
+// FormatSize formats a number of the group's pods, as FormatGroupSize does.
+func (g *Group) FormatSize(pods int) string { return FormatGroupSize(pods, pods, g.Concurrency) }
 
-// GroupSize describes a range of group sizes: "1 to 8 members", or "8 pods (24 consumers)" if each pod
-// runs several consumers.
-func GroupSize(least, most, concurrency int) string {
+// FormatGroupSize formats a range of group sizes: "1 to 8 members", or "8 pods (24 consumers)" if
+// each pod runs several consumers.
+func FormatGroupSize(least, most, concurrency int) string {
 	switch {
 	case least != most && concurrency > 1:
-		return GroupSize(least, least, concurrency) + " to " + GroupSize(most, most, concurrency)
+		return FormatGroupSize(least, least, concurrency) + " to " + FormatGroupSize(most, most, concurrency)
 	case least != most:
 		return quantity.FormatInt(int64(least)) + " to " + quantity.FormatCount(most, "member")
 	case concurrency > 1:
@@ -62,19 +65,19 @@ func GroupSize(least, most, concurrency int) string {
 	return quantity.FormatCount(most, "member")
 }
 
-// Nodes are the machines that the members of a group run on, as those of a node pool in Kubernetes.
-type Nodes struct {
-	Pool       int           // groups with the same number share their nodes; from 0, without gaps
-	Members    int           // pods that a node has room for
-	Start      time.Duration // from the order for a node until members can start on it
-	Idle       time.Duration // after which an empty node that nobody needs is removed
-	EvictAfter time.Duration // from the loss of a node until its members look for another one
-	Spare      int           // nodes whose room is kept free
-	Reserved   bool          // that room is this group's alone
+// A NodePool is the set of machines on which a group's members run, like a Kubernetes node pool.
+type NodePool struct {
+	Pool       int           // pool number, consecutive from 0; groups with the same number share nodes
+	Members    int           // number of pods that fit on a node
+	Start      time.Duration // time from requesting a node until pods can start on it
+	Idle       time.Duration // time after which an empty, unneeded node is removed
+	EvictAfter time.Duration // time from the loss of a node until its pods are rescheduled
+	Spare      int           // number of nodes kept free as spare capacity
+	Reserved   bool          // whether only this group may use the spare capacity
 }
 
-// SharesNodes reports whether another group runs on the nodes of this one.
-func (s *Spec) SharesNodes(group int) bool {
+// SharesNodePool reports whether another group runs in the same node pool as the given group.
+func (s *Spec) SharesNodePool(group int) bool {
 	own := s.Groups[group].Nodes
 	for i := range s.Groups {
 		if n := s.Groups[i].Nodes; own != nil && n != nil && i != group && n.Pool == own.Pool {

@@ -2,18 +2,18 @@ package scenario
 
 import "time"
 
-// OnFailure is what a member does with a record whose processing has failed.
+// OnFailure is the action that a consumer takes when processing a record fails.
 type OnFailure uint8
 
-// What it may do.
+// Actions after a processing failure.
 const (
-	Block      OnFailure = iota + 1 // it processes the record again, and no later one of its partition before
-	Skip                            // it goes on, and nobody processes the record
-	DeadLetter                      // it puts the record aside, where people look at it
-	RetryTopic                      // it writes the record to a topic, from which the group reads it again later
+	Block      OnFailure = iota + 1 // retry the record and hold back later records of its partition
+	Skip                            // move on and never process the record
+	DeadLetter                      // set the record aside for manual inspection
+	RetryTopic                      // write the record to a retry topic that the group consumes later
 )
 
-// String is the word for it in a file.
+// String returns the action's name in a scenario file.
 func (o OnFailure) String() string {
 	switch o {
 	case Block:
@@ -29,20 +29,23 @@ func (o OnFailure) String() string {
 	}
 }
 
-// Failing is which records a group fails to process, and what its members do then.
-type Failing struct {
-	Share  float64         // of all records, beside those for which a service does not answer
-	Lasts  time.Duration   // from the first try on each fails; Forever: nobody will ever process them
-	Then   OnFailure       // at the first failure
-	Pauses []time.Duration `json:",omitempty"` // before each further try; none: it is made at once, and so are all after it
-	Last   OnFailure       `json:",omitempty"` // when the try after the last pause has failed
-	Writer *Producer       `json:",omitempty"` // with which each member writes to the group's retry topic; nil: there is none
+// ProcessingFailures describes which records a group fails to process and how its members react.
+type ProcessingFailures struct {
+	Share  float64         // fraction of records that fail, excluding failed service calls
+	Lasts  time.Duration   // how long a record keeps failing after its first attempt; may be Forever
+	Then   OnFailure       // action after the first failure
+	Pauses []time.Duration `json:",omitempty"` // backoff before each retry; if empty, all retries are immediate
+	Last   OnFailure       `json:",omitempty"` // action when the last retry fails
+	Writer *Producer       `json:",omitempty"` // producer for the group's retry topic; nil if there is none
 	// Backoff follows from the group's framework. It is not part of the hash, so that stored scenarios keep theirs.
 	Backoff Backoff `json:"-"`
 }
 
-// Insists says whether a member repeats a call to a service until it succeeds, so that no try fails by it.
-func (f *Failing) Insists() bool { return f == nil || f.Then == Block && len(f.Pauses) == 0 }
+// RetriesCallsForever reports whether a consumer repeats a failed service call until it succeeds,
+// so that service errors never fail a processing attempt.
+func (f *ProcessingFailures) RetriesCallsForever() bool {
+	return f == nil || f.Then == Block && len(f.Pauses) == 0
+}
 
 // Backoff is how a consumer waits between the tries of a blocking retry (on_failure: block).
 type Backoff uint8
@@ -60,5 +63,8 @@ const (
 	SleepInProcessing
 )
 
-// Sleeps reports whether a backoff stops the whole consumer rather than one partition.
-func (f *Failing) Sleeps() bool { return f != nil && f.Backoff != PausePartition }
+// BackoffBlocksConsumer reports whether a retry backoff stops the whole consumer rather than one
+// partition.
+func (f *ProcessingFailures) BackoffBlocksConsumer() bool {
+	return f != nil && f.Backoff != PausePartition
+}

@@ -5,47 +5,49 @@ import (
 	"time"
 )
 
-// A Fault is something that breaks at a time, or by a random process.
+// A Fault is a failure or operational event that occurs at a fixed time or by a random process.
 type Fault struct {
 	At       time.Duration
 	Kind     FaultKind
 	Target   Target
-	Duration time.Duration // Forever: never heals; RollingRestart: how long each broker or member stays away, 0 by default
-	Line     int           // in the file, for messages
+	Duration time.Duration // Forever if it never heals; for RollingRestart, the downtime of each broker or member (default 0)
+	Line     int           // line in the scenario file, for messages
 
-	Between [2][]Target   // NetworkPartition: the two sides; NetworkDelay and NetworkLoss may name them too
-	Delay   time.Duration // NetworkDelay: added to each message, one way
-	Jitter  time.Duration // NetworkDelay: uniform in ±Jitter around Delay; 0 = none
-	Loss    float64       // NetworkLoss: 0..1 of packets
-	Factor  float64       // of what takes longer: how many times (≥ 1)
-	Share   float64       `json:",omitempty"` // ServiceErrors: 0..1 of the answers
-	Pause   time.Duration // RollingRestart: between one's return and the next one's stop
-	Topic   int           // ConfigChange, AddPartitions: the topic, or -1
+	Between [2][]Target   // the two sides of a NetworkPartition; optional for NetworkDelay and NetworkLoss
+	Delay   time.Duration // NetworkDelay: one-way delay added to each message
+	Jitter  time.Duration // NetworkDelay: the delay varies uniformly by ±Jitter
+	Loss    float64       // NetworkLoss: fraction of packets lost, 0..1
+	Factor  float64       // slowdown factor of the slow-down faults, at least 1
+	Share   float64       `json:",omitempty"` // ServiceErrors: fraction of calls that fail, 0..1
+	Pause   time.Duration // RollingRestart: time from one node's return to the next node's stop
+	Topic   int           // ConfigChange, AddPartitions: index into Spec.Topics, or -1
 	Change  []ConfigChangeValue
-	// Partitions is how many the topic has afterwards (AddPartitions).
+	// Partitions is the topic's partition count after an AddPartitions fault.
 	Partitions int `json:",omitempty"`
-	To         int `json:",omitempty"` // Evacuation: the cluster that producers go to
-	// Protocol is the one that members come back with (RollingRestart); 0: the one that they had.
+	To         int `json:",omitempty"` // Evacuation: index of the cluster that producers move to
+	// Protocol is the rebalance protocol with which members return from a RollingRestart. Zero
+	// leaves it unchanged.
 	Protocol Protocol `json:",omitempty"`
 
-	Process *FaultProcess // random; nil = once, at At
-	// Drawn is whether it came of a random fault, for one run.
-	Drawn bool `json:"-"`
+	Process *FaultProcess // random process of the fault; nil if it occurs once, at At
+	// IsSampled is true if the fault was sampled from a random fault process for a single run.
+	IsSampled bool `json:"-"`
 
-	Move   *Move   `json:",omitempty"` // of the kinds that move data
-	Switch *Switch `json:",omitempty"` // GroupSwitch
+	Move   *ReplicaMove  `json:",omitempty"` // set for the fault kinds that move replicas
+	Switch *MirrorSwitch `json:",omitempty"` // set for GroupSwitch
 }
 
-// ConfigChangeValue is one setting that a config_change gives a topic.
+// ConfigChangeValue is one topic setting that a config_change fault applies.
 type ConfigChangeValue struct {
-	Name  string // Kafka's name; only settings in TopicConfig
+	Name  string // Kafka's name of a setting that TopicConfig holds
 	Value string
 }
 
-// Refuge is the topic of another cluster that takes what a producer writes to one of its
-// topics while its own cluster is evacuated: its standby if that is there, else the topic of
-// the same name. It is -1 where there is neither, so that the producer stays.
-func (s *Spec) Refuge(p *Producer, topic, cluster int) int {
+// EvacuationTopic returns the topic in the given cluster that receives a producer's records for a
+// topic while the producer's own cluster is evacuated. This is the producer's standby topic if it
+// is in that cluster, and otherwise the topic with the same name. If neither exists, it returns -1
+// and the producer does not move.
+func (s *Spec) EvacuationTopic(p *Producer, topic, cluster int) int {
 	if p.Standby != nil && s.Topics[p.Standby.Topic].Cluster == cluster {
 		return p.Standby.Topic
 	}

@@ -6,19 +6,19 @@ import (
 	"time"
 )
 
-// FaultLaw is by which law the times between failures come.
-type FaultLaw uint8
+// FaultDistribution is the distribution of the time between failures.
+type FaultDistribution uint8
 
-// Laws of random faults.
+// Distributions of random faults.
 const (
-	ExponentialFaults FaultLaw = iota // the next one is as likely at any age
+	ExponentialFaults FaultDistribution = iota // the failure rate does not depend on age
 	WeibullFaults
 	LognormalFaults
-	TracedFaults // at the times of a file
+	TracedFaults // failure times come from a trace file
 )
 
 // String returns the name of the distribution as a scenario file writes it.
-func (l FaultLaw) String() string {
+func (l FaultDistribution) String() string {
 	switch l {
 	case ExponentialFaults:
 		return "exponential"
@@ -33,70 +33,76 @@ func (l FaultLaw) String() string {
 	}
 }
 
-// FaultProcess is a random fault: times between failures of each unit, and a time away, fixed or
-// random.
+// FaultProcess describes a random fault: the time between failures of each unit, and a fixed or
+// random downtime.
 type FaultProcess struct {
-	Law         FaultLaw      `json:",omitempty"`
-	MTBF        time.Duration // the mean, of exponential and Weibull ones
-	PerYear     float64       `json:",omitempty"` // how often each unit fails in a Year, in place of MTBF: a duration ends at 292 years
-	Shape       float64       `json:",omitempty"` // Weibull
-	Median, P99 time.Duration `json:",omitempty"` // lognormal
-	Failures    []Failure     `json:",omitempty"` // of a trace
-	Each        string        // broker, disk, machine, rack, cluster, controller, client; "" of a trace
+	Law         FaultDistribution `json:",omitempty"`
+	MTBF        time.Duration     // mean time between failures, for exponential and Weibull faults
+	PerYear     float64           `json:",omitempty"` // failures per unit and Year; replaces MTBF, because a Duration ends at 292 years
+	Shape       float64           `json:",omitempty"` // shape parameter of the Weibull distribution
+	Median, P99 time.Duration     `json:",omitempty"` // parameters of the lognormal distribution
+	Failures    []TracedFailure   `json:",omitempty"` // the failures read from a trace file
+	Each        string            // unit that fails: broker, disk, machine, rack, cluster, controller or client; "" for a trace
 	Duration    RandomDuration
 
-	// Together is who is hit when a unit fails; the zero value is the unit itself.
-	Together Together `json:",omitzero"`
-	// Emptied is the share of the machines hit that come back without their data (MachineLoss).
+	// Together selects the brokers that fail when a unit fails. The zero value selects only the
+	// unit itself.
+	Together CorrelatedFailure `json:",omitzero"`
+	// Emptied is the fraction of the affected machines that return without their data
+	// (MachineLoss).
 	Emptied float64 `json:",omitempty"`
-	// Cause is what happened, in a few plain words, of what a fleet brings; "" of what a file writes by itself.
+	// Cause briefly describes a fault that comes from a fleet preset. It is empty for faults that
+	// the scenario file lists itself.
 	Cause string `json:",omitempty"`
-	// Human is whether people do it, and no number of copies helps.
+	// Human is true if the fault is a human error, against which no replication factor protects.
 	Human bool `json:",omitempty"`
 }
 
-// Together is who is hit at once by one failure of a unit: of a rack's or a cluster's brokers, or
-// beside a broker others of its rack. One of Brokers, Share and Copies says how many.
-type Together struct {
-	Brokers int           // that many
-	Share   float64       // each of them with this probability
-	Copies  bool          // all that have a copy of one partition
-	Within  time.Duration // between the first and the last; 0: at the same time
+// CorrelatedFailure selects the brokers that a single failure of a unit affects together: some
+// brokers of a rack or cluster, or a broker along with others in its rack. One of Brokers, Share
+// and Copies determines how many.
+type CorrelatedFailure struct {
+	Brokers int           // fixed number of affected brokers
+	Share   float64       // probability that each broker is affected
+	Copies  bool          // affects all brokers with a replica of one partition
+	Within  time.Duration // time from the first to the last failure; 0 means simultaneous
 }
 
 // Day is 24 hours.
 const Day = 24 * time.Hour
 
-// Year is the length of one: 365.25 days.
+// Year is 365.25 days.
 const Year = 8766 * time.Hour
 
-// A Failure is one of a trace.
-type Failure struct {
+// A TracedFailure is one failure from a trace file.
+type TracedFailure struct {
 	At     time.Duration
 	Target Target
 }
 
-// RandomDuration is a fixed, exponential or lognormal time.
+// RandomDuration is a duration that is fixed, exponentially distributed or lognormally distributed.
 type RandomDuration struct {
 	Distribution Distribution
-	Mean         time.Duration // fixed, exponential
-	Median, P99  time.Duration // lognormal
+	Mean         time.Duration // for fixed and exponential durations
+	Median, P99  time.Duration // for lognormal durations
 }
 
-// SkippedAtRandom is the warning of a run in which random faults found nobody whom they could hit.
-const SkippedAtRandom = "random faults were skipped where their target was down already, or not there"
+// SkippedRandomFaultsWarning is the warning for a run in which some random faults had no available
+// target.
+const SkippedRandomFaultsWarning = "random faults were skipped where their target was down already, or not there"
 
 // z99 is the 99th percentile of the standard normal distribution.
 const z99 = 2.3263478740408408
 
-// lognormalMean is median × exp(σ²/2), with σ = ln(p99/median)/z99.
+// lognormalMean returns the mean of a lognormal distribution: median × exp(σ²/2), with σ =
+// ln(p99/median)/z99.
 func lognormalMean(median, p99 time.Duration) float64 {
 	sigma := math.Log(float64(p99)/float64(median)) / z99
 	return float64(median) * math.Exp(sigma*sigma/2)
 }
 
-// MeanUp is the mean time between a unit's return and its next failure, in nanoseconds.
-func (p *FaultProcess) MeanUp() float64 {
+// MeanUptime returns the mean time from a unit's recovery to its next failure, in nanoseconds.
+func (p *FaultProcess) MeanUptime() float64 {
 	switch {
 	case p.Law == LognormalFaults:
 		return lognormalMean(p.Median, p.P99)
@@ -106,60 +112,61 @@ func (p *FaultProcess) MeanUp() float64 {
 	return float64(p.MTBF)
 }
 
-// MeanAway is the mean time that a unit stays away, in nanoseconds.
-func (d *RandomDuration) MeanAway() float64 {
+// MeanDowntime returns the mean time that a failed unit stays down, in nanoseconds.
+func (d *RandomDuration) MeanDowntime() float64 {
 	if d.Distribution == LognormalTime {
 		return lognormalMean(d.Median, d.P99)
 	}
 	return float64(d.Mean)
 }
 
-// Units are what fails each on its own by a random fault.
-func (s *Spec) Units(f *Fault) []Target {
+// FailureUnits returns the targets that fail independently under a random fault.
+func (s *Spec) FailureUnits(f *Fault) []Target {
 	var units []Target
 	for i := range s.Clusters {
 		if f.Target.Kind == TargetCluster && f.Target.Cluster != i {
 			continue
 		}
 		if f.Process.Each == "client" {
-			units = append(units, s.clients(f.Kind, i)...)
+			units = append(units, s.clientTargets(f.Kind, i)...)
 			continue
 		}
-		units = append(units, s.Clusters[i].units(f.Process.Each, i)...)
+		units = append(units, s.Clusters[i].failureUnits(f.Process.Each, i)...)
 	}
 	return units
 }
 
-// units are the cluster's. Of disks and machines each broker has one, and is a unit with it.
-func (c *Cluster) units(each string, number int) []Target {
+// failureUnits returns the cluster's units of the given type. Each broker has one disk and one
+// machine, so both are represented by the broker.
+func (c *Cluster) failureUnits(each string, clusterIndex int) []Target {
 	var units []Target
 	switch each {
 	case "broker", "disk", "machine":
 		units = slices.Grow(units, len(c.Brokers))
 		for b := range c.Brokers {
-			units = append(units, Target{Kind: TargetBroker, Cluster: number, Node: b + 1})
+			units = append(units, Target{Kind: TargetBroker, Cluster: clusterIndex, Node: b + 1})
 		}
 	case "cluster":
-		units = append(units, Target{Kind: TargetCluster, Cluster: number})
+		units = append(units, Target{Kind: TargetCluster, Cluster: clusterIndex})
 	case "rack":
 		for _, rack := range c.AllRacks() {
-			units = append(units, Target{Kind: TargetRack, Cluster: number, Rack: rack})
+			units = append(units, Target{Kind: TargetRack, Cluster: clusterIndex, Rack: rack})
 		}
 	case "controller":
 		for v := range c.Controllers {
-			units = append(units, Target{Kind: TargetController, Cluster: number, Node: 101 + v})
+			units = append(units, Target{Kind: TargetController, Cluster: clusterIndex, Node: 101 + v})
 		}
 		if c.Controllers == 0 {
 			for _, b := range c.VotingBrokers() {
-				units = append(units, Target{Kind: TargetController, Cluster: number, Node: b + 1})
+				units = append(units, Target{Kind: TargetController, Cluster: clusterIndex, Node: b + 1})
 			}
 		}
 	}
 	return units
 }
 
-// clients are the clients of a cluster to which a kind of fault can happen.
-func (s *Spec) clients(kind FaultKind, cluster int) []Target {
+// clientTargets returns the clients of a cluster that a fault of the given kind can affect.
+func (s *Spec) clientTargets(kind FaultKind, cluster int) []Target {
 	var all []Target
 	if kind == ProducerCrash {
 		for i := range s.Producers {
@@ -174,7 +181,7 @@ func (s *Spec) clients(kind FaultKind, cluster int) []Target {
 	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		for n := range g.MostMembers() {
+		for n := range g.MaxMembers() {
 			if g.Cluster == cluster {
 				all = append(all, Target{Kind: TargetMember, Cluster: cluster, Group: i, Node: n + 1})
 			}
@@ -183,20 +190,20 @@ func (s *Spec) clients(kind FaultKind, cluster int) []Target {
 	return all
 }
 
-// FailuresPerYear is how often a random fault comes in a Year, on average: of all its units
-// together, each of which fails only while it is not away. What never returns counts as replaced at
-// once. A trace has none.
+// FailuresPerYear returns the mean number of failures of a random fault in a Year, summed over all
+// its units. A unit can fail only while it is up, and a unit that never recovers counts as replaced
+// immediately. The result is 0 for a trace.
 func (s *Spec) FailuresPerYear(f *Fault) float64 {
 	p := f.Process
 	if p.Law == TracedFaults {
 		return 0
 	}
-	away := p.Duration.MeanAway()
+	downtime := p.Duration.MeanDowntime()
 	if p.Duration.Mean == Forever {
-		away = 0
+		downtime = 0
 	}
-	return float64(len(s.Units(f))) * float64(Year) / (p.MeanUp() + away)
+	return float64(len(s.FailureUnits(f))) * float64(Year) / (p.MeanUptime() + downtime)
 }
 
-// YearsHint ends a warning that has nothing to say over years.
+// YearsHint is the suffix of warnings that do not apply when the scenario is simulated over years.
 const YearsHint = "--years says what it costs in years"

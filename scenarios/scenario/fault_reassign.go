@@ -12,30 +12,36 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Unthrottled is the throttle of a move that has none.
+// Unthrottled is the throttle rate of a reassignment without a throttle.
 const Unthrottled = unit.ByteRate(Unbounded)
 
-// A Move is what a fault that copies replicas to other brokers, or to an empty one, has beside its target.
-type Move struct {
-	// Throttle is leader.replication.throttled.rate and follower.replication.throttled.rate of each broker that takes part.
+// A ReplicaMove holds the parameters of a fault that copies replicas to other brokers or to an
+// empty replacement broker.
+type ReplicaMove struct {
+	// Throttle is leader.replication.throttled.rate and follower.replication.throttled.rate on each
+	// participating broker.
 	Throttle unit.ByteRate
-	Topics   []int         // that move, ascending; nil: all, and with RemoveBroker Kafka's own too
-	Onto     []int         // brokers that have them afterwards, ascending; nil of ReplaceBroker
-	Fill     []int         // those of them that take replicas from the others
-	Away     time.Duration // ReplaceBroker: until the new machine starts
+	Topics   []int         // topics to move, ascending; nil means all, with RemoveBroker including internal topics
+	Onto     []int         // brokers that host the topics afterwards, ascending; nil for ReplaceBroker
+	Fill     []int         // the brokers in Onto that take over replicas from the others
+	Away     time.Duration // ReplaceBroker: downtime until the new machine starts
 }
 
-// Moves reports whether a kind of fault has a Move.
-func (k FaultKind) Moves() bool { return slices.Contains(k.Traits().Rule.OptionalKeys, "throttle") }
+// MovesReplicas reports whether faults of this kind have a ReplicaMove.
+func (k FaultKind) MovesReplicas() bool {
+	return slices.Contains(k.Traits().Rule.OptionalKeys, "throttle")
+}
 
-// MovesData reports whether a fault or an operator may copy replicas.
-func (s *Spec) MovesData() bool {
+// HasReplicaMoves reports whether a fault or an operator in the scenario may copy replicas between
+// brokers.
+func (s *Spec) HasReplicaMoves() bool {
 	return slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Move != nil }) ||
-		slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.Replaces() })
+		slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.ReplacesBrokers() })
 }
 
-// MovesInOrder are the faults of a cluster that have a Move, in the order of time.
-func (s *Spec) MovesInOrder(cluster int) (faults []int) {
+// ReplicaMoveFaults returns the indexes of a cluster's faults that move replicas, sorted by start
+// time.
+func (s *Spec) ReplicaMoveFaults(cluster int) (faults []int) {
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Move != nil && f.Target.Cluster == cluster {
 			faults = append(faults, i)
@@ -45,23 +51,25 @@ func (s *Spec) MovesInOrder(cluster int) (faults []int) {
 	return faults
 }
 
-// A Reassignment is where a fault moves partitions from and to. To is nil for those that stay.
-type Reassignment[B moves.ID] struct {
-	Fault    int
-	From, To [][]B
+// A Reassignment holds the replicas of each partition before and after a fault. To is nil for
+// partitions that do not move.
+type Reassignment[B moves.BrokerID] struct {
+	FaultIndex int
+	From, To   [][]B
 }
 
-// Reassignments are those of a cluster in the order of time, each from where the one before leads. placed has the replicas
-// of partitions at the start, and topics the topic of each: beyond those of the scenario they are Kafka's own.
-func Reassignments[B moves.ID](s *Spec, cluster int, placed [][]B, topics []int) (all []Reassignment[B]) {
-	for _, i := range s.MovesInOrder(cluster) {
+// Reassignments returns a cluster's reassignments in time order. Each starts from the result of the
+// previous one. assignment holds the initial replicas of each partition and topics holds each
+// partition's topic index. Indexes beyond the scenario's topics denote Kafka's internal topics.
+func Reassignments[B moves.BrokerID](s *Spec, cluster int, assignment [][]B, topics []int) (all []Reassignment[B]) {
+	for _, i := range s.ReplicaMoveFaults(cluster) {
 		if f := &s.Faults[i]; f.Kind != ReplaceBroker {
-			to := Reassigned(s, f, placed, topics)
-			all = append(all, Reassignment[B]{i, placed, to})
-			placed = slices.Clone(placed)
+			to := PlanReassignment(s, f, assignment, topics)
+			all = append(all, Reassignment[B]{i, assignment, to})
+			assignment = slices.Clone(assignment)
 			for p := range to {
 				if to[p] != nil {
-					placed[p] = to[p]
+					assignment[p] = to[p]
 				}
 			}
 		}
@@ -69,24 +77,26 @@ func Reassignments[B moves.ID](s *Spec, cluster int, placed [][]B, topics []int)
 	return all
 }
 
-// Reassigned is To of one such fault.
-func Reassigned[B moves.ID](s *Spec, f *Fault, placed [][]B, topics []int) [][]B {
-	order := moves.Order{Onto: f.Move.Onto, Fill: f.Move.Fill}
+// PlanReassignment returns the replicas of each partition after a fault that moves replicas, with
+// nil for partitions that do not move.
+func PlanReassignment[B moves.BrokerID](s *Spec, f *Fault, assignment [][]B, topics []int) [][]B {
+	order := moves.Request{TargetBrokers: f.Move.Onto, BrokersToFill: f.Move.Fill}
 	for _, b := range s.Clusters[f.Target.Cluster].Brokers {
 		order.Racks = append(order.Racks, b.Rack)
 	}
-	named := make([][]B, len(placed))
+	selected := make([][]B, len(assignment))
 	for p, t := range topics {
 		_, listed := slices.BinarySearch(f.Move.Topics, t)
 		if t >= len(s.Topics) && f.Kind == RemoveBroker || t < len(s.Topics) && s.Topics[t].Cluster == f.Target.Cluster && (listed || f.Move.Topics == nil) {
-			named[p] = placed[p]
+			selected[p] = assignment[p]
 		}
 	}
-	return moves.Plan(named, topics, order)
+	return moves.Plan(selected, topics, order)
 }
 
-// moveWords say what a reassign or an add_brokers moves where.
-func (s *Spec) moveWords(f *Fault) string {
+// describeReassignment describes the topics and destination brokers of a reassign or add_brokers
+// fault.
+func (s *Spec) describeReassignment(f *Fault) string {
 	brokers := "broker"
 	if len(f.Move.Fill) > 1 {
 		brokers = "brokers"

@@ -1,6 +1,6 @@
 package scenario
 
-// TargetKind is how a target is named.
+// TargetKind identifies how a fault's target is selected.
 type TargetKind uint8
 
 // Target kinds.
@@ -19,26 +19,26 @@ const (
 	TargetEach // every broker
 	TargetClients
 	TargetService
-	TargetNode // that a member runs on
+	TargetNode // the node on which a group member runs
 )
 
-// A Target names what a fault hits; it is resolved when the fault begins.
+// A Target selects what a fault affects. It is resolved when the fault begins.
 type Target struct {
 	Kind      TargetKind
 	Cluster   int
-	Node      int // broker 1.., controller 101.., member 1.. or 0 for all of Group
+	Node      int // broker ID from 1, controller ID from 101, or member number from 1 (0 for all of Group)
 	Topic     int
 	Partition int
 	Group     int
-	Producer  int // Node: which of its instances, from 1, or 0 for all
-	Service   int `json:",omitempty"` // the same
+	Producer  int // index into Spec.Producers; Node is the instance from 1, or 0 for all
+	Service   int `json:",omitempty"` // index into Spec.Services; Node is the instance from 1, or 0 for all
 	Rack      string
 	// OneCluster limits TargetClients to the clients of Cluster, which the fault names. It is not
 	// part of the hash, so that stored scenarios keep theirs.
 	OneCluster bool `json:"-"`
 }
 
-// String is the first words of the target as a file writes it.
+// String returns the syntax of the target kind in a scenario file.
 func (k TargetKind) String() string {
 	switch k {
 	case NoTarget:
@@ -81,7 +81,7 @@ func (t *Target) NamesClients() bool {
 	return t.Kind == TargetMember || t.Kind == TargetProducer || t.Kind == TargetService || t.Kind == TargetNode
 }
 
-// HasClientsOf reports whether a target stands for all clients of a cluster.
-func (t *Target) HasClientsOf(cluster int) bool {
+// IncludesAllClientsOf reports whether the target includes all clients of a cluster.
+func (t *Target) IncludesAllClientsOf(cluster int) bool {
 	return t.Kind == TargetClients && (!t.OneCluster || t.Cluster == cluster)
 }

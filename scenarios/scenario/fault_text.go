@@ -5,25 +5,25 @@ import (
 	"strings"
 )
 
-// FaultWords says in words what a fault does, and to whom, as its file names it:
+// DescribeFault returns a fault's kind and target in the terms of the scenario file, such as
 // "broker crash: leader of events-0".
-func (s *Spec) FaultWords(f *Fault) string {
+func (s *Spec) DescribeFault(f *Fault) string {
 	kind := strings.ReplaceAll(f.Kind.String(), "_", " ")
-	if whom := s.faultWhom(f); whom != "" {
-		return kind + ": " + whom
+	if target := s.describeFaultTarget(f); target != "" {
+		return kind + ": " + target
 	}
 	return kind
 }
 
-// faultWhom is what a fault hits.
-func (s *Spec) faultWhom(f *Fault) string {
+// describeFaultTarget describes what a fault affects.
+func (s *Spec) describeFaultTarget(f *Fault) string {
 	switch {
 	case f.Process != nil && f.Process.Law == TracedFaults:
 		return "at the times of a file"
 	case f.Process != nil:
 		return "each " + f.Process.Each + ", at random"
 	case len(f.Between[0]) > 0:
-		return s.targetList(f.Between[0]) + " from " + s.targetList(f.Between[1])
+		return s.describeTargets(f.Between[0]) + " from " + s.describeTargets(f.Between[1])
 	case f.Kind == ConfigChange && f.Topic >= 0 && f.Topic < len(s.Topics):
 		var changes []string
 		for _, c := range f.Change {
@@ -35,24 +35,24 @@ func (s *Spec) faultWhom(f *Fault) string {
 		return fmt.Sprintf("%s to %d", s.Topics[f.Topic].Name, f.Partitions)
 	}
 	if f.Kind == Reassign || f.Kind == AddBrokers {
-		return s.moveWords(f)
+		return s.describeReassignment(f)
 	}
 	if f.Kind == Evacuation {
-		return s.TargetWords(&f.Target) + " to cluster " + s.Clusters[f.To].Name
+		return s.DescribeTarget(&f.Target) + " to cluster " + s.Clusters[f.To].Name
 	}
-	return s.TargetWords(&f.Target)
+	return s.DescribeTarget(&f.Target)
 }
 
-func (s *Spec) targetList(targets []Target) string {
-	words := make([]string, len(targets))
+func (s *Spec) describeTargets(targets []Target) string {
+	names := make([]string, len(targets))
 	for i := range targets {
-		words[i] = s.TargetWords(&targets[i])
+		names[i] = s.DescribeTarget(&targets[i])
 	}
-	return strings.Join(words, ", ")
+	return strings.Join(names, ", ")
 }
 
-// TargetWords is a target as a file writes it; "" for none.
-func (s *Spec) TargetWords(t *Target) string {
+// DescribeTarget returns a target as it is written in a scenario file, or "" if there is no target.
+func (s *Spec) DescribeTarget(t *Target) string {
 	switch t.Kind {
 	case NoTarget:
 		return ""

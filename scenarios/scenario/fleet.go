@@ -7,21 +7,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Machines are of a kind that fails alike.
-type Machines uint8
+// MachineKind is a class of machines with the same failure rates.
+type MachineKind uint8
 
-// The kinds whose failures are known.
+// Machine kinds with known failure rates.
 const (
-	AWSNVMe Machines = iota + 1 // AWS instances with disks of their own, which go with them
-	AWSEBS                      // AWS instances with volumes that outlive them
-	OwnHDD                      // machines with hard disks in one room of a data centre
+	AWSNVMe MachineKind = iota + 1 // AWS instances with local disks, which are lost with the instance
+	AWSEBS                         // AWS instances with EBS volumes, which outlive the instance
+	OwnHDD                         // on-premises machines with hard disks in one data centre room
 )
 
-// AllMachines lists every kind of machine whose failure rates are known.
-func AllMachines() []Machines { return []Machines{AWSNVMe, AWSEBS, OwnHDD} }
+// AllMachineKinds returns every machine kind whose failure rates are known.
+func AllMachineKinds() []MachineKind { return []MachineKind{AWSNVMe, AWSEBS, OwnHDD} }
 
 // Name returns the kind's name as a scenario file writes it, or "" for the zero value.
-func (m Machines) Name() string {
+func (m MachineKind) Name() string {
 	switch m {
 	case AWSNVMe:
 		return "aws_nvme"
@@ -34,31 +34,32 @@ func (m Machines) Name() string {
 	}
 }
 
-// Rates says which end of what is known of failures is taken. With high rates copying is slow too.
-type Rates uint8
+// FailureRateLevel selects the low, likely or high estimate of failure rates. HighRates also
+// assumes slow re-replication.
+type FailureRateLevel uint8
 
-// Rates of a fleet.
+// Failure rate levels of a fleet.
 const (
-	LowRates Rates = iota + 1
+	LowRates FailureRateLevel = iota + 1
 	LikelyRates
 	HighRates
 )
 
-// A Fleet stands for all that fails at random of a cluster's machines, and of those who run them.
+// A Fleet is a preset of all random faults of a cluster, both hardware failures and human errors.
 type Fleet struct {
-	Machines Machines
-	Rates    Rates
-	Line     int // in the file, for messages
+	Machines MachineKind
+	Rates    FailureRateLevel
+	Line     int // line in the scenario file, for messages
 }
 
-// HasFleet reports whether some cluster's random faults are those of a fleet.
+// HasFleet reports whether any cluster takes its random faults from a fleet preset.
 func (s *Spec) HasFleet() bool {
 	return slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.Fleet.Machines != 0 })
 }
 
-// AtRates is the scenario with its fleets at other rates: s itself where it has none. Its hash is
-// that of a file that says so.
-func (s *Spec) AtRates(r Rates) *Spec {
+// WithFailureRates returns the scenario with its fleets at another failure rate level, or s itself
+// if it has no fleet. The result has the same hash as a file that specifies that level.
+func (s *Spec) WithFailureRates(r FailureRateLevel) *Spec {
 	return s.withFleets(func(c *Cluster) Fleet {
 		if c.Fleet.Machines == 0 {
 			return Fleet{}
@@ -67,24 +68,25 @@ func (s *Spec) AtRates(r Rates) *Spec {
 	})
 }
 
-// WithFleet is the scenario with what usually fails of its machines, at likely rates: s itself
-// where something fails at random already.
-func (s *Spec) WithFleet() *Spec {
+// WithDefaultFleet returns the scenario with the typical random faults of its hardware, at the
+// likely rates. It returns s itself if the scenario already has random faults.
+func (s *Spec) WithDefaultFleet() *Spec {
 	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Process != nil }) {
 		return s
 	}
 	return s.withFleets(func(c *Cluster) Fleet {
-		return Fleet{Machines: c.Brokers[0].Hardware.machines(), Rates: LikelyRates}
+		return Fleet{Machines: c.Brokers[0].Hardware.machineKind(), Rates: LikelyRates}
 	})
 }
 
-// withFleets gives each cluster a fleet; the zero one is none.
-func (s *Spec) withFleets(of func(*Cluster) Fleet) *Spec {
+// withFleets returns the scenario with each cluster's fleet replaced by the result of fleetOf. The
+// zero Fleet means no fleet.
+func (s *Spec) withFleets(fleetOf func(*Cluster) Fleet) *Spec {
 	changed := *s
 	changed.Clusters = slices.Clone(s.Clusters)
 	changed.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process != nil && f.Process.Cause != "" })
 	for i := range changed.Clusters {
-		changed.Clusters[i].Fleet = of(&s.Clusters[i])
+		changed.Clusters[i].Fleet = fleetOf(&s.Clusters[i])
 		changed.Faults = append(changed.Faults, changed.FleetFaults(i)...)
 	}
 	if slices.EqualFunc(s.Clusters, changed.Clusters, func(a, b Cluster) bool { return a.Fleet == b.Fleet }) {
@@ -94,9 +96,9 @@ func (s *Spec) withFleets(of func(*Cluster) Fleet) *Spec {
 	return &changed
 }
 
-// machines are the kind that a profile's name belongs to. AWS's storage families (i, im, is, d, h)
-// have disks of their own, its others volumes.
-func (h *Hardware) machines() Machines {
+// machineKind derives the machine kind from the profile's name. The AWS storage families (i, im,
+// is, d, h) have local disks, and the other AWS families use EBS volumes.
+func (h *Hardware) machineKind() MachineKind {
 	family, size, _ := strings.Cut(h.Name, ".")
 	digit := strings.IndexAny(family, "0123456789")
 	if digit < 0 || size == "" {
@@ -111,26 +113,26 @@ func (h *Hardware) machines() Machines {
 	return OwnHDD
 }
 
-// CopyRate is how fast a broker copies what it has missed, or lost, by its cluster's fleet; 0
-// without one.
-func (c *Cluster) CopyRate() unit.ByteRate {
+// ReplicationRate returns the rate at which a broker of the cluster's fleet re-replicates missed or
+// lost data. It returns 0 if the cluster has no fleet.
+func (c *Cluster) ReplicationRate() unit.ByteRate {
 	switch rates := c.Fleet.Rates - LowRates; c.Fleet.Machines {
 	case AWSNVMe:
-		return copyRates().nvme[rates]
+		return replicationRates().nvme[rates]
 	case AWSEBS:
-		return copyRates().ebs[rates]
+		return replicationRates().ebs[rates]
 	case OwnHDD:
-		return copyRates().hdd[rates]
+		return replicationRates().hdd[rates]
 	}
 	return 0
 }
 
-// FleetFaults are the random faults that a cluster's fleet stands for.
+// FleetFaults returns the random faults that a cluster's fleet preset expands to.
 func (s *Spec) FleetFaults(cluster int) []Fault {
 	c := &s.Clusters[cluster]
 	var all []Fault
-	for _, row := range fleetRows() {
-		if !slices.Contains(row.machines, c.Fleet.Machines) {
+	for _, row := range failureModes() {
+		if !slices.Contains(row.machineKinds, c.Fleet.Machines) {
 			continue
 		}
 		for _, f := range row.faults(c) {
@@ -144,33 +146,33 @@ func (s *Spec) FleetFaults(cluster int) []Fault {
 	return all
 }
 
-// faults are the random faults of a row: one, or two where some of its failures do more than the
-// others.
-func (r *fleetRow) faults(c *Cluster) []Fault {
-	rates := c.Fleet.Rates - LowRates
-	usual := FaultProcess{
-		PerYear: r.perYear[rates], Each: r.each, Duration: RandomDuration{Distribution: LognormalTime, Median: r.away.median, P99: r.away.p99},
-		Together: r.together, Emptied: r.emptied[rates], Cause: r.cause, Human: r.human,
+// faults returns the random faults of a failure mode: one fault, or two if some of the failures are
+// more severe than the rest.
+func (r *failureMode) faults(c *Cluster) []Fault {
+	level := c.Fleet.Rates - LowRates
+	typical := FaultProcess{
+		PerYear: r.failuresPerYear[level], Each: r.failureUnit, Duration: RandomDuration{Distribution: LognormalTime, Median: r.downtime.median, P99: r.downtime.p99},
+		Together: r.correlation, Emptied: r.dataLossShare[level], Cause: r.cause, Human: r.isHumanError,
 	}
-	usual.Together.Share = r.share[rates]
-	kind, worst := r.kind, usual
-	if r.each == "rack" && len(c.AllRacks()) == 0 { // then all stand in one
-		usual.Each, worst.Each = "cluster", "cluster"
+	typical.Together.Share = r.affectedShare[level]
+	kind, severe := r.kind, typical
+	if r.failureUnit == "rack" && len(c.AllRacks()) == 0 { // without racks, all brokers count as one rack
+		typical.Each, severe.Each = "cluster", "cluster"
 		if kind == RackLoss {
 			kind = MachineLoss
 		}
 	}
 	switch {
-	case r.bursts && len(c.Racks()) < len(c.Brokers):
-		usual.PerYear *= 1 - burstShare
-		worst.PerYear *= burstShare / 2 // each is one of two
-		worst.Together = Together{Brokers: 2, Within: burstTime}
-		return []Fault{{Kind: kind, Process: &usual}, {Kind: kind, Process: &worst}}
-	case r.gone > 0:
-		usual.PerYear *= 1 - r.gone
-		worst.PerYear *= r.gone
-		worst.Emptied = 0
-		return []Fault{{Kind: kind, Process: &usual}, {Kind: DiskLoss, Process: &worst}}
+	case r.hasBursts && len(c.Racks()) < len(c.Brokers):
+		typical.PerYear *= 1 - burstShare
+		severe.PerYear *= burstShare / 2 // each burst accounts for two failures
+		severe.Together = CorrelatedFailure{Brokers: 2, Within: burstWindow}
+		return []Fault{{Kind: kind, Process: &typical}, {Kind: kind, Process: &severe}}
+	case r.totalLossShare > 0:
+		typical.PerYear *= 1 - r.totalLossShare
+		severe.PerYear *= r.totalLossShare
+		severe.Emptied = 0
+		return []Fault{{Kind: kind, Process: &typical}, {Kind: DiskLoss, Process: &severe}}
 	}
-	return []Fault{{Kind: kind, Process: &usual}}
+	return []Fault{{Kind: kind, Process: &typical}}
 }

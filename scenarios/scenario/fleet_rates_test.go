@@ -13,9 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// TestFailureRatesPage: the page shows the figures that fleets have, and links to their sources.
-// GOLDEN=update writes the tables anew.
-func TestFailureRatesPage(t *testing.T) {
+// docs/failure-rates.md must show the current fleet figures and link to their sources.
+// GOLDEN=update regenerates its tables.
+func TestFailureRatesPageIsUpToDate(t *testing.T) {
 	t.Parallel()
 	const file = "../../docs/failure-rates.md"
 	text, err := os.ReadFile(file)
@@ -23,7 +23,7 @@ func TestFailureRatesPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := string(text)
-	for name, table := range map[string]string{"faults": faultTable(), "copying": copyTable()} {
+	for name, table := range map[string]string{"faults": faultTable(), "copying": replicationRateTable()} {
 		begin, end := "<!-- "+name+": written by a test -->\n", "<!-- end -->"
 		before, rest, found := strings.Cut(page, begin)
 		_, after, ends := strings.Cut(rest, end)
@@ -49,65 +49,67 @@ func TestFailureRatesPage(t *testing.T) {
 func faultTable() string {
 	var b strings.Builder
 	b.WriteString("| what happens | where | how often a year: low, **likely**, high | what it does | away | rests on |\n|---|---|---|---|---|---|\n")
-	for _, r := range fleetRows() {
+	for _, r := range failureModes() {
 		where := "all"
-		if len(r.machines) < len(AllMachines()) {
+		if len(r.machineKinds) < len(AllMachineKinds()) {
 			var names []string
-			for _, m := range AllMachines() {
-				if slices.Contains(r.machines, m) {
+			for _, m := range AllMachineKinds() {
+				if slices.Contains(r.machineKinds, m) {
 					names = append(names, "`"+m.Name()+"`")
 				}
 			}
 			where = strings.Join(names, ", ")
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s, each %s | %s | %s, %s | %s: %s |\n",
-			r.cause, where, shownRates(r.perYear), r.each, r.does(), roughly(r.away.median), roughly(r.away.p99), r.trust, r.basis)
+			r.cause, where, formatEstimates(r.failuresPerYear), r.failureUnit, r.describeEffect(), formatRoughDuration(r.downtime.median), formatRoughDuration(r.downtime.p99), r.evidence, r.sources)
 	}
 	return b.String()
 }
 
-// does is the fault, and how many it hits.
-func (r *fleetRow) does() string {
-	does := "`" + r.kind.String() + "`"
-	if r.share != (byRates{}) && r.share != (byRates{1, 1, 1}) {
-		does += " of " + shownRates(inPercent(r.share)) + " % of the brokers"
+// describeEffect describes the fault of a failure mode and how many brokers it affects.
+func (r *failureMode) describeEffect() string {
+	effect := "`" + r.kind.String() + "`"
+	if r.affectedShare != (rateEstimates{}) && r.affectedShare != (rateEstimates{1, 1, 1}) {
+		effect += " of " + formatEstimates(toPercent(r.affectedShare)) + " % of the brokers"
 	}
-	if r.together.Brokers > 0 {
-		does += fmt.Sprintf(" of %d brokers", r.together.Brokers)
+	if r.correlation.Brokers > 0 {
+		effect += fmt.Sprintf(" of %d brokers", r.correlation.Brokers)
 	}
-	if r.together.Copies {
-		does += " of all that hold one partition"
+	if r.correlation.Copies {
+		effect += " of all that hold one partition"
 	}
-	if r.emptied != (byRates{}) {
-		does += "; " + shownRates(inPercent(r.emptied)) + " % of these come back empty"
+	if r.dataLossShare != (rateEstimates{}) {
+		effect += "; " + formatEstimates(toPercent(r.dataLossShare)) + " % of these come back empty"
 	}
-	if r.gone > 0 {
-		does += fmt.Sprintf(", and all after %g %% of outages", 100*r.gone)
+	if r.totalLossShare > 0 {
+		effect += fmt.Sprintf(", and all after %g %% of outages", 100*r.totalLossShare)
 	}
-	if r.bursts {
-		does += fmt.Sprintf("; %g %% come in pairs", 100*burstShare)
+	if r.hasBursts {
+		effect += fmt.Sprintf("; %g %% come in pairs", 100*burstShare)
 	}
-	return does
+	return effect
 }
 
-func copyTable() string {
+func replicationRateTable() string {
 	var b strings.Builder
 	b.WriteString("| | low | **likely** | high |\n|---|---|---|---|\n")
-	for _, m := range AllMachines() {
+	for _, m := range AllMachineKinds() {
 		fmt.Fprintf(&b, "| `%s` |", m.Name())
 		for rates := LowRates; rates <= HighRates; rates++ {
 			c := Cluster{Fleet: Fleet{Machines: m, Rates: rates}}
-			fmt.Fprintf(&b, " %g MB/s |", float64(c.CopyRate())/1e6)
+			fmt.Fprintf(&b, " %g MB/s |", float64(c.ReplicationRate())/1e6)
 		}
 		b.WriteString("\n")
 	}
 	return b.String()
 }
 
-func inPercent(r byRates) byRates { return byRates{100 * r[0], 100 * r[1], 100 * r[2]} }
+func toPercent(r rateEstimates) rateEstimates {
+	return rateEstimates{100 * r[0], 100 * r[1], 100 * r[2]}
+}
 
-// shownRates are three figures with two digits.
-func shownRates(r byRates) string {
+// formatEstimates formats the low, likely and high estimates with two significant digits.
+func formatEstimates(r rateEstimates) string {
 	figures := make([]string, len(r))
 	for i, x := range r {
 		x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'e', 1, 64), 64)
@@ -116,13 +118,13 @@ func shownRates(r byRates) string {
 	return figures[0] + ", **" + figures[1] + "**, " + figures[2]
 }
 
-func roughly(d time.Duration) string {
+func formatRoughDuration(d time.Duration) string {
 	for _, u := range []struct {
-		of   time.Duration
+		size time.Duration
 		name string
 	}{{Day, "d"}, {time.Hour, "h"}, {time.Minute, "min"}} {
-		if d >= 2*u.of || d == u.of {
-			return strconv.FormatFloat(float64(d)/float64(u.of), 'g', 2, 64) + " " + u.name
+		if d >= 2*u.size || d == u.size {
+			return strconv.FormatFloat(float64(d)/float64(u.size), 'g', 2, 64) + " " + u.name
 		}
 	}
 	return quantity.FormatDuration(d)

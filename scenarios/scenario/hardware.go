@@ -6,43 +6,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Hardware is a machine profile: data, with a source for each figure in the
-// profile's file. All rates are per machine.
+// Hardware is a machine profile. The profile's file cites a source for each figure. All rates are
+// per machine.
 type Hardware struct {
 	Name          string
-	Cores         int           // vCPU
-	Speed         float64       // relative core speed, m5 = 1
-	NetworkBase   unit.ByteRate // each direction, sustained
-	NetworkBurst  unit.ByteRate // each direction, while burst credit lasts; equal to base without burst
-	NetworkCredit time.Duration // full-burst time of a full bucket; 0 without burst
+	Cores         int           // number of vCPUs
+	Speed         float64       // core speed relative to an AWS m5 instance
+	NetworkBase   unit.ByteRate // sustained bandwidth in each direction
+	NetworkBurst  unit.ByteRate // bandwidth in each direction while burst credit lasts; NetworkBase without bursting
+	NetworkCredit time.Duration // how long a full credit bucket lasts at NetworkBurst; 0 without bursting
 	RTTSameRack   Latency
 	RTTCrossRack  Latency
 	DiskWrite     unit.ByteRate
 	DiskRead      unit.ByteRate
-	DiskBurst     unit.ByteRate // write burst (gp2, EBS); equal to DiskWrite without burst
+	DiskBurst     unit.ByteRate // burst write rate (gp2, EBS); DiskWrite without bursting
 	DiskCredit    time.Duration
-	DiskShared    bool    // one disk under all brokers (containers on one machine)
-	NetworkShared bool    // one link under all brokers
-	CPUShared     bool    // one set of cores under all brokers
-	Fsync         Latency // one fdatasync
+	DiskShared    bool    // all brokers share one disk, as containers on one machine do
+	NetworkShared bool    // all brokers share one network link
+	CPUShared     bool    // all brokers share one set of cores
+	Fsync         Latency // latency of one fdatasync call
 	DiskSeek      time.Duration
-	CPUPerMB      time.Duration // vCPU time for 10^6 bytes moved, at this machine's own speed
-	CPUPerRequest time.Duration // vCPU time a request
-	CPUIdle       float64       // vCPU always in use, a broker
-	CPUOther      float64       `json:",omitzero"` // vCPU of the machine in use by neither brokers nor clients: its kernel, other processes
-	Wakeup        Latency       // from work being ready until a thread that waits for it begins
-	ClientDelay   Latency       // a client's own way from deciding on a request to its leaving, and from an answer's arrival to who asked
-	ClientCPU     time.Duration // vCPU time of the brokers' machine that a client takes for a request and its answer; 0 where clients run elsewhere
-	JavaClientCPU time.Duration `json:",omitzero"` // the same of a client on Kafka's own library; 0: as much as ClientCPU
-	ReplicaDelay  Latency       // what a replica fetcher takes from an answer's arrival to its next fetch, beside processor time
-	MetadataApply Latency       // from a metadata record's arrival at a broker until the broker acts on it
-	GCEvery       Latency       `json:",omitzero"` // vCPU time that a broker uses between two collections of garbage; 0: it collects none
-	GCPause       Latency       `json:",omitzero"` // for which a collection stops all threads of a broker
-	PageCache     unit.Bytes    // a broker's
-	RecoveryRate  unit.ByteRate // log recovery, bytes/s a thread
-	CleanLoad     Latency       // start of the process until it is ready to be unfenced, clean logs; each start draws its own
+	CPUPerMB      time.Duration // vCPU time per 10^6 bytes transferred, at this machine's speed
+	CPUPerRequest time.Duration // vCPU time per request
+	CPUIdle       float64       // vCPUs that each broker uses when idle
+	CPUOther      float64       `json:",omitzero"` // vCPUs used by the kernel and by processes other than brokers and clients
+	Wakeup        Latency       // scheduling delay from work becoming ready until a waiting thread starts it
+	ClientDelay   Latency       // delay inside a client to send a request, or to hand a response to the caller
+	ClientCPU     time.Duration // a client's vCPU time per request and response on the brokers' machine; 0 if clients run elsewhere
+	JavaClientCPU time.Duration `json:",omitzero"` // ClientCPU for the Java client; 0 means equal to ClientCPU
+	ReplicaDelay  Latency       // a replica fetcher's delay from a response to its next fetch, excluding CPU time
+	MetadataApply Latency       // time from a metadata record's arrival until the broker applies it
+	GCEvery       Latency       `json:",omitzero"` // vCPU time that a broker uses between garbage collections; 0 means no GC
+	GCPause       Latency       `json:",omitzero"` // length of a broker's stop-the-world GC pause
+	PageCache     unit.Bytes    // page cache size per broker
+	RecoveryRate  unit.ByteRate // log recovery rate per thread
+	CleanLoad     Latency       // time from process start until ready to be unfenced, with clean logs; sampled per start
 	PricePerHour  float64       // USD
-	Disk          unit.Bytes    `json:",omitempty"` // what a broker's log directory holds; 0: it is not known, and never full
+	Disk          unit.Bytes    `json:",omitempty"` // capacity of a broker's log directory; 0 means unknown and never full
 }
 
 // Latency is a lognormal delay given by its median and 99th percentile.
@@ -51,32 +51,33 @@ type Latency struct {
 	P99    time.Duration
 }
 
-// Alike looks at the brokers whose machine equals that of broker b, counted from 0: which
-// is the first, how many there are, and how many are before b. What a profile says is
-// shared, the processors, the network or the disk, these brokers share.
-func Alike(brokers []Broker, b int) (first, sharers, place int) {
+// BrokersWithSameHardware finds the brokers whose hardware equals that of the broker with index b.
+// It returns the index of the first one, their count, and how many of them precede b. These brokers
+// share whichever of CPU, network and disk the profile marks as shared.
+func BrokersWithSameHardware(brokers []Broker, b int) (first, count, rank int) {
 	first = b
 	h := brokers[b].Hardware
 	for i := range brokers {
-		// Most brokers share one copy of their profile, which saves comparing it.
+		// Most brokers point to the same profile, so comparing pointers first avoids comparing the
+		// structs.
 		if other := brokers[i].Hardware; other != h && *other != *h {
 			continue
 		}
 		first = min(first, i)
-		sharers++
+		count++
 		if i < b {
-			place++
+			rank++
 		}
 	}
-	return first, sharers, place
+	return first, count, rank
 }
 
-// CPUTaken is how many processors of a machine are in use before anybody asks a broker for
-// anything, where so many brokers have one that equals it: CPUIdle of each that runs on
-// them, and CPUOther.
-func (h *Hardware) CPUTaken(sharers int) float64 {
+// BackgroundCPU returns the number of a machine's cores that are busy without any requests: CPUIdle
+// for each broker on those cores, plus CPUOther. brokers is the number of brokers with this
+// hardware.
+func (h *Hardware) BackgroundCPU(brokers int) float64 {
 	if !h.CPUShared {
-		sharers = 1
+		brokers = 1
 	}
-	return float64(float64(sharers)*h.CPUIdle) + h.CPUOther
+	return float64(float64(brokers)*h.CPUIdle) + h.CPUOther
 }

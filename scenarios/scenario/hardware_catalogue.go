@@ -10,24 +10,24 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// An offeredMachine is what a profile takes from a machine of the catalogue.
-type offeredMachine struct {
-	Name         string  `yaml:"name"`
-	Cores        int     `yaml:"cores"`
-	Speed        float64 `yaml:"speed"`
-	PageCache    string  `yaml:"page_cache"`
-	Network      string  `yaml:"network"`
-	NetworkBurst string  `yaml:"network_burst"`
-	Link         string  `yaml:"volumes"`
-	LinkBurst    string  `yaml:"volumes_burst"`
-	DiskWrite    string  `yaml:"disk_write"`
-	DiskRead     string  `yaml:"disk_read"`
-	PricePerHour float64 `yaml:"price_per_hour"`
+// A catalogMachine holds the figures of an AWS instance type that a hardware profile is built from.
+type catalogMachine struct {
+	Name              string  `yaml:"name"`
+	Cores             int     `yaml:"cores"`
+	Speed             float64 `yaml:"speed"`
+	PageCache         string  `yaml:"page_cache"`
+	Network           string  `yaml:"network"`
+	NetworkBurst      string  `yaml:"network_burst"`
+	EBSBandwidth      string  `yaml:"volumes"`
+	EBSBurstBandwidth string  `yaml:"volumes_burst"`
+	DiskWrite         string  `yaml:"disk_write"`
+	DiskRead          string  `yaml:"disk_read"`
+	PricePerHour      float64 `yaml:"price_per_hour"`
 }
 
-func offeredMachines() []offeredMachine {
+func catalogMachines() []catalogMachine {
 	var catalogue struct {
-		Machines []offeredMachine `yaml:"machines"`
+		Machines []catalogMachine `yaml:"machines"`
 	}
 	if err := yaml.Unmarshal(hardware.AWS(), &catalogue); err != nil {
 		panic("scenarios: embedded catalogue: " + err.Error())
@@ -35,10 +35,11 @@ func offeredMachines() []offeredMachine {
 	return catalogue.Machines
 }
 
-// HardwareNames are all that hardware may name: the profiles that have a file, and the machines of the catalogue.
+// HardwareNames returns all valid values of the hardware key: the embedded profiles and the
+// instance types in the AWS catalog.
 func HardwareNames() []string {
 	names := hardware.ProfileNames()
-	for _, m := range offeredMachines() {
+	for _, m := range catalogMachines() {
 		if !slices.Contains(names, m.Name) {
 			names = append(names, m.Name)
 		}
@@ -46,42 +47,44 @@ func HardwareNames() []string {
 	return names
 }
 
-// A machine without disks of its own has a gp3 volume of a TiB at its base rate, as the profile m7g.xlarge has.
+// An instance without local disks gets a 1 TiB gp3 volume at its baseline throughput, like the
+// m7g.xlarge profile.
 const (
-	volumeRate  = 125 * unit.ByteRate(unit.MiB)
-	volumePrice = 1024 * 0.08 / (30 * 24) // an hour
+	volumeThroughput   = 125 * unit.ByteRate(unit.MiB)
+	volumePricePerHour = 1024 * 0.08 / (30 * 24) // USD
 )
 
-// offeredHardware is a machine of the catalogue; false if there is none of that name. What the catalogue does not
-// say, latencies above all, is that of a measured machine with the same kind of disks.
-func offeredHardware(name string) (*Hardware, bool) {
-	machines := offeredMachines()
-	i := slices.IndexFunc(machines, func(m offeredMachine) bool { return m.Name == name })
+// catalogHardware builds the profile of an instance type in the AWS catalog and reports whether the
+// name exists. Figures that the catalog lacks, mainly latencies, come from a measured machine with
+// the same kind of disks.
+func catalogHardware(name string) (*Hardware, bool) {
+	machines := catalogMachines()
+	i := slices.IndexFunc(machines, func(m catalogMachine) bool { return m.Name == name })
 	if i < 0 {
 		return nil, false
 	}
 	m := &machines[i]
 	h := mustReadHardware("i3en.2xlarge")
-	if m.Link != "" {
+	if m.EBSBandwidth != "" {
 		h = mustReadHardware("m5.large-gp3")
 	}
 	h.Name, h.Cores, h.Speed = name, m.Cores, m.Speed
 	perMB, perRequest := h.CPUPerMB.Seconds()/m.Speed, h.CPUPerRequest.Seconds()/m.Speed
 	settings := []Setting{
 		{Name: "network", Value: m.Network},
-		{Name: "cpu_per_mb", Value: writtenNumber(perMB*1e3) + " ms"},
-		{Name: "cpu_per_request", Value: writtenNumber(perRequest*1e3) + " ms"},
+		{Name: "cpu_per_mb", Value: formatProfileNumber(perMB*1e3) + " ms"},
+		{Name: "cpu_per_request", Value: formatProfileNumber(perRequest*1e3) + " ms"},
 		{Name: "page_cache", Value: m.PageCache},
 	}
 	if m.NetworkBurst != "" {
 		settings = append(settings, Setting{Name: "network_burst", Value: m.NetworkBurst}, Setting{Name: "network_credit", Value: "15 min"})
 	}
 	h.PricePerHour = m.PricePerHour
-	if m.Link == "" {
+	if m.EBSBandwidth == "" {
 		settings = append(settings, Setting{Name: "disk_write", Value: m.DiskWrite}, Setting{Name: "disk_read", Value: m.DiskRead})
 	} else {
-		settings = append(settings, m.volume()...)
-		h.PricePerHour += volumePrice
+		settings = append(settings, m.volumeSettings()...)
+		h.PricePerHour += volumePricePerHour
 	}
 	if problems := append(applyHardware(h, settings), hardwareConflicts(h, nil)...); len(problems) > 0 {
 		panic("scenarios: machine " + name + " of the catalogue: " + problems[0].Message)
@@ -89,19 +92,20 @@ func offeredHardware(name string) (*Hardware, bool) {
 	return h, true
 }
 
-// volume is what a volume writes and reads through the machine's link, which has its full rate for 30 min a day.
-func (m *offeredMachine) volume() []Setting {
+// volumeSettings returns the disk settings of an EBS volume, limited by the instance's EBS
+// bandwidth. The burst bandwidth is available for 30 minutes a day.
+func (m *catalogMachine) volumeSettings() []Setting {
 	rate := func(text string) unit.ByteRate {
 		v, err := quantity.ParseThroughput(text)
 		if err != nil {
 			panic("scenarios: machine " + m.Name + " of the catalogue: " + err.Error())
 		}
-		return min(v, volumeRate)
+		return min(v, volumeThroughput)
 	}
-	base := rate(m.Link)
-	settings := []Setting{{Name: "disk_write", Value: writtenThroughput(base)}, {Name: "disk_read", Value: writtenThroughput(base)}}
-	if m.LinkBurst != "" && rate(m.LinkBurst) > base {
-		settings = append(settings, Setting{Name: "disk_burst", Value: writtenThroughput(rate(m.LinkBurst))}, Setting{Name: "disk_credit", Value: "30 min"})
+	base := rate(m.EBSBandwidth)
+	settings := []Setting{{Name: "disk_write", Value: formatProfileThroughput(base)}, {Name: "disk_read", Value: formatProfileThroughput(base)}}
+	if m.EBSBurstBandwidth != "" && rate(m.EBSBurstBandwidth) > base {
+		settings = append(settings, Setting{Name: "disk_burst", Value: formatProfileThroughput(rate(m.EBSBurstBandwidth))}, Setting{Name: "disk_credit", Value: "30 min"})
 	}
 	return settings
 }

@@ -13,39 +13,38 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// CalibrationKey is what a profile's file may hold beside the machine's figures:
-// a block of text that says how they were found. The language does not read it.
+// CalibrationKey is the key of an optional text block in a profile's file that explains how the
+// figures were obtained. The parser ignores it.
 const CalibrationKey = "calibration"
 
-// HardwareSource is the file of a shipped profile, or what it would be; false if there is none of that
-// name.
+// HardwareSource returns the YAML text of a built-in profile and reports whether the name exists.
+// For an instance type in the AWS catalog, it generates the text.
 func HardwareSource(name string) ([]byte, bool) {
 	h, found := HardwareByName(name)
 	if !found {
 		return nil, false
 	}
 	text, err := hardware.Profile(h.Name)
-	if err != nil { // it is one of the catalogue
+	if err != nil { // catalog instance types have no file
 		var out bytes.Buffer
-		_ = WriteHardware(&out, h, nil) // a buffer takes all
+		_ = WriteHardware(&out, h, nil) // writing to a buffer cannot fail
 		text = out.Bytes()
 	}
 	return text, true
 }
 
-// Check finds what is impossible in a profile that was not read from a file: a
-// figure out of its range, or two that contradict each other. The messages are
-// those for a file.
-func (h *Hardware) Check() []Problem {
-	again := *h
-	problems := applyHardware(&again, h.settings())
+// Validate checks a profile that was not read from a file for figures that are out of range or
+// contradict each other. It returns the same messages as for a file.
+func (h *Hardware) Validate() []Problem {
+	scratch := *h
+	problems := applyHardware(&scratch, h.settings())
 	return append(problems, hardwareConflicts(h, nil)...)
 }
 
-// WriteHardware writes a profile as ParseHardware reads it: one figure a line, in
-// the order of the language, each with the note that notes has for its key.
-// Reading it gives the same profile to the nanosecond and the byte, but for its
-// name, which is the file's.
+// WriteHardware writes a profile in the format that parse.ParseHardware reads: one figure per line,
+// in the documented key order, each followed by its entry in notes as a comment. Parsing the output
+// gives the same profile, exact to the nanosecond and byte, except that the name comes from the
+// file name.
 func WriteHardware(w io.Writer, h *Hardware, notes map[string]string) error {
 	var out strings.Builder
 	for _, s := range h.settings() {
@@ -59,38 +58,38 @@ func WriteHardware(w io.Writer, h *Hardware, notes map[string]string) error {
 	return err
 }
 
-// settings are the figures of a profile as its file writes them.
+// settings returns the profile's figures as the keys and values of a profile file.
 func (h *Hardware) settings() []Setting {
 	var all []Setting
 	add := func(name, value string) { all = append(all, Setting{Name: name, Value: value}) }
 	latency := func(name string, l Latency) {
-		add(name, writtenSpan(l.Median))
-		add(name+"_p99", writtenSpan(l.P99))
+		add(name, formatProfileDuration(l.Median))
+		add(name+"_p99", formatProfileDuration(l.P99))
 	}
 	add("cores", strconv.Itoa(h.Cores))
 	add("cpu_shared", strconv.FormatBool(h.CPUShared))
-	add("speed", writtenNumber(h.Speed))
-	add("network", writtenThroughput(h.NetworkBase))
+	add("speed", formatProfileNumber(h.Speed))
+	add("network", formatProfileThroughput(h.NetworkBase))
 	if h.NetworkBurst != h.NetworkBase {
-		add("network_burst", writtenThroughput(h.NetworkBurst))
-		add("network_credit", writtenSpan(h.NetworkCredit))
+		add("network_burst", formatProfileThroughput(h.NetworkBurst))
+		add("network_credit", formatProfileDuration(h.NetworkCredit))
 	}
 	add("network_shared", strconv.FormatBool(h.NetworkShared))
 	latency("rtt_same_rack", h.RTTSameRack)
 	latency("rtt_cross_rack", h.RTTCrossRack)
-	h.diskSettings(add)
+	h.addDiskSettings(add)
 	latency("fsync", h.Fsync)
-	add("cpu_per_mb", writtenSpan(h.CPUPerMB))
-	add("cpu_per_request", writtenSpan(h.CPUPerRequest))
-	add("cpu_idle", writtenNumber(h.CPUIdle))
+	add("cpu_per_mb", formatProfileDuration(h.CPUPerMB))
+	add("cpu_per_request", formatProfileDuration(h.CPUPerRequest))
+	add("cpu_idle", formatProfileNumber(h.CPUIdle))
 	if h.CPUOther > 0 {
-		add("cpu_other", writtenNumber(h.CPUOther))
+		add("cpu_other", formatProfileNumber(h.CPUOther))
 	}
 	latency("wakeup", h.Wakeup)
 	latency("client_delay", h.ClientDelay)
-	add("client_cpu", writtenSpan(h.ClientCPU))
+	add("client_cpu", formatProfileDuration(h.ClientCPU))
 	if h.JavaClientCPU > 0 {
-		add("java_client_cpu", writtenSpan(h.JavaClientCPU))
+		add("java_client_cpu", formatProfileDuration(h.JavaClientCPU))
 	}
 	latency("replica_delay", h.ReplicaDelay)
 	latency("metadata_apply", h.MetadataApply)
@@ -98,31 +97,31 @@ func (h *Hardware) settings() []Setting {
 		latency("gc_every", h.GCEvery)
 		latency("gc_pause", h.GCPause)
 	}
-	add("page_cache", writtenBytes(h.PageCache))
-	add("recovery_rate", writtenThroughput(h.RecoveryRate))
+	add("page_cache", formatProfileBytes(h.PageCache))
+	add("recovery_rate", formatProfileThroughput(h.RecoveryRate))
 	latency("clean_load", h.CleanLoad)
-	add("price_per_hour", writtenNumber(h.PricePerHour))
+	add("price_per_hour", formatProfileNumber(h.PricePerHour))
 	return all
 }
 
-func (h *Hardware) diskSettings(add func(key, value string)) {
+func (h *Hardware) addDiskSettings(add func(key, value string)) {
 	if h.Disk > 0 {
-		add("disk", writtenBytes(h.Disk))
+		add("disk", formatProfileBytes(h.Disk))
 	}
-	add("disk_write", writtenThroughput(h.DiskWrite))
+	add("disk_write", formatProfileThroughput(h.DiskWrite))
 	if h.DiskBurst != h.DiskWrite {
-		add("disk_burst", writtenThroughput(h.DiskBurst))
-		add("disk_credit", writtenSpan(h.DiskCredit))
+		add("disk_burst", formatProfileThroughput(h.DiskBurst))
+		add("disk_credit", formatProfileDuration(h.DiskCredit))
 	}
-	add("disk_read", writtenThroughput(h.DiskRead))
+	add("disk_read", formatProfileThroughput(h.DiskRead))
 	add("disk_shared", strconv.FormatBool(h.DiskShared))
-	add("disk_seek", writtenSpan(h.DiskSeek))
+	add("disk_seek", formatProfileDuration(h.DiskSeek))
 }
 
-func writtenNumber(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }
+func formatProfileNumber(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }
 
-// writtenSpan is a duration in the unit that suits it, exact to the nanosecond.
-func writtenSpan(d time.Duration) string {
+// formatProfileDuration formats a duration in seconds or milliseconds, exact to the nanosecond.
+func formatProfileDuration(d time.Duration) string {
 	switch {
 	case d == 0 || d >= time.Second:
 		return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " s"
@@ -131,14 +130,14 @@ func writtenSpan(d time.Duration) string {
 	}
 }
 
-// writtenThroughput is a rate in MB/s.
-func writtenThroughput(v unit.ByteRate) string {
+// formatProfileThroughput formats a rate in MB/s.
+func formatProfileThroughput(v unit.ByteRate) string {
 	return strconv.FormatFloat(float64(v)/1e6, 'g', -1, 64) + " MB/s"
 }
 
-// writtenBytes is a size in the largest unit of which it is a whole number, without
-// the commas of a message.
-func writtenBytes(b unit.Bytes) string {
+// formatProfileBytes formats a size in the largest binary unit that divides it evenly, without
+// thousands separators.
+func formatProfileBytes(b unit.Bytes) string {
 	for _, u := range []struct {
 		name string
 		size unit.Bytes
@@ -150,13 +149,13 @@ func writtenBytes(b unit.Bytes) string {
 	return strconv.FormatInt(int64(b), 10) + " B"
 }
 
-// WithHardware is the scenario with every broker of every cluster on machines of
-// profile h: a copy, whose hash is that of what it means now, so that it equals
-// the hash of a file that names such a profile. The brokers share one copy of h.
+// WithHardware returns a copy of the scenario in which every broker uses the profile h. The hash is
+// recomputed, so it equals the hash of a file that names such a profile. The brokers share one copy
+// of h.
 func (s *Spec) WithHardware(h *Hardware) *Spec {
-	own := *h
-	if own.Disk == 0 { // no calibration finds it
-		own.Disk = s.Clusters[0].Brokers[0].Hardware.Disk
+	profile := *h
+	if profile.Disk == 0 { // calibration does not measure the disk size
+		profile.Disk = s.Clusters[0].Brokers[0].Hardware.Disk
 	}
 	changed := *s
 	changed.Clusters = slices.Clone(s.Clusters)
@@ -164,7 +163,7 @@ func (s *Spec) WithHardware(h *Hardware) *Spec {
 		c := &changed.Clusters[i]
 		c.Brokers = slices.Clone(c.Brokers)
 		for b := range c.Brokers {
-			c.Brokers[b].Hardware = &own
+			c.Brokers[b].Hardware = &profile
 		}
 	}
 	changed.SHA256 = changed.ComputeHash()

@@ -13,20 +13,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// HardwareByName returns a fresh copy of a shipped profile, or of a machine that
-// `plan` offers; false if there is none of that name. The name m5.large is an alias
-// of m5.large-gp3, which has the default volume type of AWS.
+// HardwareByName returns a fresh copy of a built-in profile or of an instance type that `plan`
+// offers, and reports whether the name exists. The name m5.large is an alias of m5.large-gp3, which
+// has the default volume type of AWS.
 func HardwareByName(name string) (*Hardware, bool) {
 	if name == "m5.large" {
 		name = "m5.large-gp3"
 	}
 	if !slices.Contains(hardware.ProfileNames(), name) {
-		return offeredHardware(name)
+		return catalogHardware(name)
 	}
 	return mustReadHardware(name), true
 }
 
-// mustReadHardware parses an embedded profile, which a test has found good.
+// mustReadHardware parses an embedded profile. It panics if the profile is invalid, which a test
+// rules out.
 func mustReadHardware(name string) *Hardware {
 	text, err := hardware.Profile(name)
 	if err != nil {
@@ -55,43 +56,43 @@ func hardwareSettings(entries yaml.MapSlice) []Setting {
 	return settings
 }
 
-// DecodeHardware reads an inline machine such as {profile: container,
-// cores: 4, disk_write: 400 MB/s}: the settings change a copy of base, which is
-// the profile that the caller found under profile, or container if it is nil.
+// DecodeHardware decodes an inline profile such as {profile: container, cores: 4, disk_write: 400
+// MB/s}. It applies the settings to a copy of base, which is the profile that the profile key
+// names. A nil base means the container profile.
 //
-// A rate without its burst (network, disk_write) is a machine that does not
-// burst, and a median without its 99th percentile (rtt_same_rack,
-// rtt_cross_rack, fsync, wakeup, client_delay, replica_delay, metadata_apply,
-// gc_every, gc_pause, clean_load) keeps the ratio of the two.
+// A rate given without its burst rate (network, disk_write) disables bursting. A median given
+// without its 99th percentile (rtt_same_rack, rtt_cross_rack, fsync, wakeup, client_delay,
+// replica_delay, metadata_apply, gc_every, gc_pause, clean_load) keeps the base profile's ratio
+// between the two.
 func DecodeHardware(base *Hardware, settings []Setting) (*Hardware, []Problem) {
 	if base == nil {
 		base = mustReadHardware("container")
 	}
 	h := *base
-	var own []Setting
+	var overrides []Setting
 	for _, s := range settings {
 		if s.Name != "profile" {
-			own = append(own, s)
+			overrides = append(overrides, s)
 		}
 	}
-	if len(own) > 0 {
+	if len(overrides) > 0 {
 		h.Name = base.Name + ", changed"
 	}
-	problems := applyHardware(&h, own)
+	problems := applyHardware(&h, overrides)
 	if len(problems) == 0 {
-		problems = hardwareConflicts(&h, own)
+		problems = hardwareConflicts(&h, overrides)
 	}
 	return &h, problems
 }
 
-// applyHardware stores the settings, then what follows from those that stand
-// alone.
+// applyHardware applies settings to a profile, and then derives the burst rates and 99th
+// percentiles that the settings omit.
 func applyHardware(h *Hardware, settings []Setting) []Problem {
 	before := *h
 	rules := hardwareRules(h)
 	var problems []Problem
 	for i, s := range settings {
-		if first, again := kafkaconfig.Find(settings[:i], s.Name); again {
+		if first, isDuplicate := kafkaconfig.FindSetting(settings[:i], s.Name); isDuplicate {
 			problems = append(problems, kafkaconfig.DuplicateProblem(first, s))
 			continue
 		}
@@ -108,43 +109,44 @@ func applyHardware(h *Hardware, settings []Setting) []Problem {
 			problems = append(problems, kafkaconfig.ValueProblem(s, "%s: %v", s.Name, err))
 		}
 	}
-	if kafkaconfig.Has(settings, "network") && !kafkaconfig.Has(settings, "network_burst") {
+	if kafkaconfig.HasSetting(settings, "network") && !kafkaconfig.HasSetting(settings, "network_burst") {
 		h.NetworkBurst, h.NetworkCredit = h.NetworkBase, 0
 	}
-	if kafkaconfig.Has(settings, "disk_write") && !kafkaconfig.Has(settings, "disk_burst") {
+	if kafkaconfig.HasSetting(settings, "disk_write") && !kafkaconfig.HasSetting(settings, "disk_burst") {
 		h.DiskBurst, h.DiskCredit = h.DiskWrite, 0
 	}
-	scaleP99(settings, "rtt_same_rack", before.RTTSameRack, &h.RTTSameRack, maxMachineLag)
-	scaleP99(settings, "rtt_cross_rack", before.RTTCrossRack, &h.RTTCrossRack, maxMachineLag)
-	scaleP99(settings, "fsync", before.Fsync, &h.Fsync, maxMachineLag)
-	scaleP99(settings, "wakeup", before.Wakeup, &h.Wakeup, maxMachineLag)
-	scaleP99(settings, "client_delay", before.ClientDelay, &h.ClientDelay, maxMachineLag)
-	scaleP99(settings, "replica_delay", before.ReplicaDelay, &h.ReplicaDelay, maxMachineLag)
-	scaleP99(settings, "metadata_apply", before.MetadataApply, &h.MetadataApply, maxMachineLag)
-	scaleP99(settings, "gc_every", before.GCEvery, &h.GCEvery, maxMachineLag)
-	scaleP99(settings, "gc_pause", before.GCPause, &h.GCPause, maxMachineLag)
-	scaleP99(settings, "clean_load", before.CleanLoad, &h.CleanLoad, maxMachineLoad)
+	scaleP99(settings, "rtt_same_rack", before.RTTSameRack, &h.RTTSameRack, maxHardwareLatency)
+	scaleP99(settings, "rtt_cross_rack", before.RTTCrossRack, &h.RTTCrossRack, maxHardwareLatency)
+	scaleP99(settings, "fsync", before.Fsync, &h.Fsync, maxHardwareLatency)
+	scaleP99(settings, "wakeup", before.Wakeup, &h.Wakeup, maxHardwareLatency)
+	scaleP99(settings, "client_delay", before.ClientDelay, &h.ClientDelay, maxHardwareLatency)
+	scaleP99(settings, "replica_delay", before.ReplicaDelay, &h.ReplicaDelay, maxHardwareLatency)
+	scaleP99(settings, "metadata_apply", before.MetadataApply, &h.MetadataApply, maxHardwareLatency)
+	scaleP99(settings, "gc_every", before.GCEvery, &h.GCEvery, maxHardwareLatency)
+	scaleP99(settings, "gc_pause", before.GCPause, &h.GCPause, maxHardwareLatency)
+	scaleP99(settings, "clean_load", before.CleanLoad, &h.CleanLoad, maxStartupTime)
 	return problems
 }
 
-// scaleP99 keeps the spread of a latency whose median alone is given, up to the
-// longest that it may be.
+// scaleP99 keeps the ratio of p99 to median for a latency whose median alone is set. The p99 is
+// capped at longest.
 func scaleP99(settings []Setting, name string, before Latency, field *Latency, longest time.Duration) {
-	if !kafkaconfig.Has(settings, name) || kafkaconfig.Has(settings, name+"_p99") {
+	if !kafkaconfig.HasSetting(settings, name) || kafkaconfig.HasSetting(settings, name+"_p99") {
 		return
 	}
 	field.P99 = field.Median
 	if before.Median > 0 {
-		field.P99 = scaleTime(field.Median, float64(before.P99)/float64(before.Median), longest)
+		field.P99 = scaleDurationCapped(field.Median, float64(before.P99)/float64(before.Median), longest)
 	}
 }
 
-// hardwareConflicts finds figures that contradict each other.
+// hardwareConflicts returns a problem for each pair of figures in a profile that contradict each
+// other.
 func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 	var problems []Problem
-	clash := func(names []string, format string, args ...any) {
+	addConflict := func(names []string, format string, args ...any) {
 		for _, name := range names {
-			if s, ok := kafkaconfig.Find(settings, name); ok {
+			if s, ok := kafkaconfig.FindSetting(settings, name); ok {
 				problems = append(problems, kafkaconfig.ValueProblem(s, format, args...))
 				return
 			}
@@ -162,10 +164,10 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 		names := []string{burst.name + "_burst", burst.name + "_credit", burst.base}
 		switch {
 		case burst.high < burst.low:
-			clash(names, "%s_burst (%.4g MB/s) is below %s (%.4g MB/s); leave it out for no burst",
+			addConflict(names, "%s_burst (%.4g MB/s) is below %s (%.4g MB/s); leave it out for no burst",
 				burst.name, float64(burst.high)/1e6, burst.base, float64(burst.low)/1e6)
 		case burst.high > burst.low != burst.credit:
-			clash(names, "%s_burst above %s and %s_credit (how long a full bucket lasts) go together; give both or none",
+			addConflict(names, "%s_burst above %s and %s_credit (how long a full bucket lasts) go together; give both or none",
 				burst.name, burst.base, burst.name)
 		}
 	}
@@ -185,18 +187,18 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 		{"clean_load", h.CleanLoad},
 	} {
 		if latency.P99 < latency.Median {
-			clash([]string{latency.name + "_p99", latency.name}, "%s_p99 (%v) is below the median %s (%v)",
+			addConflict([]string{latency.name + "_p99", latency.name}, "%s_p99 (%v) is below the median %s (%v)",
 				latency.name, latency.P99, latency.name, latency.Median)
 		}
 	}
-	if never := (h.GCEvery == Latency{} && h.GCPause == Latency{}); !never && (h.GCEvery.Median == 0 || h.GCPause.Median == 0) {
-		clash([]string{"gc_pause", "gc_every"}, "gc_every (%v) and gc_pause (%v) go together; give both, or neither for a broker that never collects garbage",
+	if noGC := (h.GCEvery == Latency{} && h.GCPause == Latency{}); !noGC && (h.GCEvery.Median == 0 || h.GCPause.Median == 0) {
+		addConflict([]string{"gc_pause", "gc_every"}, "gc_every (%v) and gc_pause (%v) go together; give both, or neither for a broker that never collects garbage",
 			h.GCEvery.Median, h.GCPause.Median)
 	}
 	if h.CPUIdle >= float64(h.Cores) {
-		clash([]string{"cpu_idle", "cores"}, "cpu_idle (%g) must be less than cores (%d)", h.CPUIdle, h.Cores)
+		addConflict([]string{"cpu_idle", "cores"}, "cpu_idle (%g) must be less than cores (%d)", h.CPUIdle, h.Cores)
 	} else if h.CPUIdle+h.CPUOther >= float64(h.Cores) {
-		clash([]string{"cpu_other", "cpu_idle", "cores"}, "cpu_other (%g) and cpu_idle (%g) must be less than cores (%d) together",
+		addConflict([]string{"cpu_other", "cpu_idle", "cores"}, "cpu_other (%g) and cpu_idle (%g) must be less than cores (%d) together",
 			h.CPUOther, h.CPUIdle, h.Cores)
 	}
 	return problems

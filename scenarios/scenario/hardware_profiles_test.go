@@ -10,24 +10,24 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-func TestProfilesAreChecked(t *testing.T) {
+func TestValidateRejectsInvalidProfiles(t *testing.T) {
 	t.Parallel()
 	h := *mustReadHardware("container")
-	if problems := h.Check(); len(problems) > 0 {
+	if problems := h.Validate(); len(problems) > 0 {
 		t.Error(problems)
 	}
 	h.Wakeup.P99 = h.Wakeup.Median / 2
-	if problems := h.Check(); len(problems) != 1 || !strings.Contains(problems[0].Message, "below the median wakeup") {
+	if problems := h.Validate(); len(problems) != 1 || !strings.Contains(problems[0].Message, "below the median wakeup") {
 		t.Error(problems)
 	}
 	h = *mustReadHardware("container")
 	h.CPUPerMB = time.Hour
-	if problems := h.Check(); len(problems) != 1 || !strings.Contains(problems[0].Message, "cpu_per_mb") {
+	if problems := h.Validate(); len(problems) != 1 || !strings.Contains(problems[0].Message, "cpu_per_mb") {
 		t.Error(problems)
 	}
 }
 
-func TestShippedProfiles(t *testing.T) {
+func TestBuiltInProfilesAreComplete(t *testing.T) {
 	want := []string{"ci-runner", "container", "d2.xlarge-2016", "i3en.2xlarge", "m5.large-gp2", "m5.large-gp3", "m7g.xlarge"}
 	if got := hardware.ProfileNames(); !slices.Equal(got, want) {
 		t.Fatalf("profiles %v, want %v", got, want)
@@ -38,7 +38,7 @@ func TestShippedProfiles(t *testing.T) {
 			t.Errorf("%s: %v %v", name, h, ok)
 			continue
 		}
-		// Every figure is given: none is zero but where zero has a meaning.
+		// Every figure must be set, except those for which zero is meaningful.
 		if h.Cores < 1 || h.Speed == 0 || h.NetworkBase == 0 || h.NetworkBurst == 0 || h.RTTSameRack.Median == 0 || h.RTTCrossRack.Median == 0 ||
 			h.DiskWrite == 0 || h.DiskRead == 0 || h.DiskBurst == 0 || h.Fsync.Median == 0 || h.DiskSeek == 0 || h.CPUPerMB == 0 ||
 			h.CPUPerRequest == 0 || h.CPUIdle == 0 || h.Wakeup.Median == 0 || h.MetadataApply.Median == 0 || h.PageCache == 0 || h.RecoveryRate == 0 || h.CleanLoad.Median == 0 {
@@ -64,16 +64,16 @@ func TestShippedProfiles(t *testing.T) {
 	}
 }
 
-func TestInlineHardware(t *testing.T) {
+func TestInlineHardwareOverridesBaseProfile(t *testing.T) {
 	base, _ := HardwareByName("i3en.2xlarge")
-	h, problems := DecodeHardware(base, config("profile: i3en.2xlarge", "cores: 4", "disk_write: 400 MB/s", "network: 125 MB/s",
+	h, problems := DecodeHardware(base, makeSettings("profile: i3en.2xlarge", "cores: 4", "disk_write: 400 MB/s", "network: 125 MB/s",
 		"fsync: 0.2 ms", "rtt_same_rack: 1 ms", "rtt_same_rack_p99: 1.5 ms", "disk_shared: true"))
-	only(t, problems, "")
+	checkOnlyProblem(t, problems, "")
 	want := *base
 	want.Name, want.Cores, want.DiskShared = "i3en.2xlarge, changed", 4, true
 	want.DiskWrite, want.DiskBurst = 400e6, 400e6
 	want.NetworkBase, want.NetworkBurst, want.NetworkCredit = 125e6, 125e6, 0
-	want.Fsync = Latency{200 * time.Microsecond, time.Millisecond} // the profile's ratio is 5
+	want.Fsync = Latency{200 * time.Microsecond, time.Millisecond} // the base profile's p99 is 5 times its median
 	want.RTTSameRack = Latency{time.Millisecond, 1500 * time.Microsecond}
 	if *h != want {
 		t.Errorf("%+v\nwant %+v", *h, want)
@@ -86,33 +86,33 @@ func TestInlineHardware(t *testing.T) {
 	}
 }
 
-func TestInlineHardwareProblems(t *testing.T) {
+func TestInvalidInlineHardwareIsRejected(t *testing.T) {
 	for _, c := range []struct {
 		settings []Setting
 		want     string
 	}{
-		{config("core: 4"), `unknown key "core" of a machine; the nearest known is cores`},
-		{config("cores: 4", "cores: 5"), "cores is given twice, first in line 1; keep one"},
-		{config("cores: 0"), "cores: 0 is out of range; it must be from 1 to 128"},
-		{config("speed: fast"), `speed: "fast" is not a number`},
-		{config("disk_write: 0 B/s"), "disk_write: 0 B/s is out of range; it must be from 1 KB/s to 1 TB/s"},
-		{config("page_cache: 1 KiB"), "page_cache: 1 KiB is out of range; it must be from 1 MiB to 64 TiB"},
-		{config("rtt_same_rack: 2 min"), "rtt_same_rack: 2 min is out of range; it must be at most 1m0s"},
-		{config("disk_burst: 10 MB/s"), "disk_burst (10 MB/s) is below disk_write (800 MB/s); leave it out for no burst"},
-		{config("network_burst: 2 GB/s"), "network_burst above network and network_credit (how long a full bucket lasts) go together; give both or none"},
-		{config("fsync_p99: 0.1 ms"), "fsync_p99 (100µs) is below the median fsync (1ms)"},
-		{config("clean_load_p99: 2 s"), "clean_load_p99 (2s) is below the median clean_load (3s)"},
-		{config("clean_load: 61 min"), "clean_load: 61 min is out of range; it must be at most 1h0m0s"},
-		{config("cpu_idle: 4"), "cpu_idle (4) must be less than cores (4)"},
-		{config("cpu_idle: 1", "cpu_other: 3"), "cpu_other (3) and cpu_idle (1) must be less than cores (4) together"},
+		{makeSettings("core: 4"), `unknown key "core" of a machine; the nearest known is cores`},
+		{makeSettings("cores: 4", "cores: 5"), "cores is given twice, first in line 1; keep one"},
+		{makeSettings("cores: 0"), "cores: 0 is out of range; it must be from 1 to 128"},
+		{makeSettings("speed: fast"), `speed: "fast" is not a number`},
+		{makeSettings("disk_write: 0 B/s"), "disk_write: 0 B/s is out of range; it must be from 1 KB/s to 1 TB/s"},
+		{makeSettings("page_cache: 1 KiB"), "page_cache: 1 KiB is out of range; it must be from 1 MiB to 64 TiB"},
+		{makeSettings("rtt_same_rack: 2 min"), "rtt_same_rack: 2 min is out of range; it must be at most 1m0s"},
+		{makeSettings("disk_burst: 10 MB/s"), "disk_burst (10 MB/s) is below disk_write (800 MB/s); leave it out for no burst"},
+		{makeSettings("network_burst: 2 GB/s"), "network_burst above network and network_credit (how long a full bucket lasts) go together; give both or none"},
+		{makeSettings("fsync_p99: 0.1 ms"), "fsync_p99 (100µs) is below the median fsync (1ms)"},
+		{makeSettings("clean_load_p99: 2 s"), "clean_load_p99 (2s) is below the median clean_load (3s)"},
+		{makeSettings("clean_load: 61 min"), "clean_load: 61 min is out of range; it must be at most 1h0m0s"},
+		{makeSettings("cpu_idle: 4"), "cpu_idle (4) must be less than cores (4)"},
+		{makeSettings("cpu_idle: 1", "cpu_other: 3"), "cpu_other (3) and cpu_idle (1) must be less than cores (4) together"},
 	} {
 		_, problems := DecodeHardware(nil, c.settings)
-		only(t, problems, c.want)
+		checkOnlyProblem(t, problems, c.want)
 	}
 }
 
-// config makes settings of "name: value" lines, one file line each from line 1.
-func config(lines ...string) []Setting {
+// makeSettings builds settings from "name: value" strings, with line numbers starting at 1.
+func makeSettings(lines ...string) []Setting {
 	settings := make([]Setting, len(lines))
 	for i, line := range lines {
 		name, value, _ := strings.Cut(line, ": ")
@@ -121,8 +121,9 @@ func config(lines ...string) []Setting {
 	return settings
 }
 
-// only checks that there is one problem and that it reads like this.
-func only(t *testing.T, problems []Problem, want string) {
+// checkOnlyProblem checks that there is exactly one problem with the message want, or none if want
+// is empty.
+func checkOnlyProblem(t *testing.T, problems []Problem, want string) {
 	t.Helper()
 	switch {
 	case want == "" && len(problems) > 0:

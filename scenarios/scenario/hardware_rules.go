@@ -11,19 +11,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Bounds of a machine's figures: wide enough for every real one, and narrow
-// enough that nothing overflows.
+// Limits of a hardware profile's figures. They admit every real machine and are small enough to
+// prevent overflow.
 const (
-	maxCores      = 128
-	maxThroughput = unit.ByteRate(unit.TB)
-	maxMachineLag = time.Minute // of any latency or cost but
-	// maxMachineLoad, that of the start of a process.
-	maxMachineLoad = time.Hour
+	maxCores           = 128
+	maxThroughput      = unit.ByteRate(unit.TB)
+	maxHardwareLatency = time.Minute // limit of every latency and CPU cost except the startup time
+	// maxStartupTime limits the time that a broker process takes to start.
+	maxStartupTime = time.Hour
 	maxPageCache   = 64 * unit.TiB
 	maxDisk        = 1024 * unit.TiB
 )
 
-// hardwareRules are the keys of a machine profile, in the file and inline.
+// hardwareRules returns the rules for the keys of a hardware profile, whether in a file or inline.
 func hardwareRules(h *Hardware) []kafkaconfig.Rule {
 	return []kafkaconfig.Rule{
 		{Name: "cores", Binding: kafkaconfig.BindInt(kafkaconfig.IntRange{Min: 1, Max: maxCores}, &h.Cores)},
@@ -31,42 +31,42 @@ func hardwareRules(h *Hardware) []kafkaconfig.Rule {
 		numberRule("speed", 0.01, 100, &h.Speed),
 		throughputRule("network", &h.NetworkBase),
 		throughputRule("network_burst", &h.NetworkBurst),
-		machineSpanRule("network_credit", 24*time.Hour, &h.NetworkCredit),
+		durationRule("network_credit", 24*time.Hour, &h.NetworkCredit),
 		{Name: "network_shared", Binding: kafkaconfig.BindBool(&h.NetworkShared)},
-		machineSpanRule("rtt_same_rack", maxMachineLag, &h.RTTSameRack.Median),
-		machineSpanRule("rtt_same_rack_p99", maxMachineLag, &h.RTTSameRack.P99),
-		machineSpanRule("rtt_cross_rack", maxMachineLag, &h.RTTCrossRack.Median),
-		machineSpanRule("rtt_cross_rack_p99", maxMachineLag, &h.RTTCrossRack.P99),
+		durationRule("rtt_same_rack", maxHardwareLatency, &h.RTTSameRack.Median),
+		durationRule("rtt_same_rack_p99", maxHardwareLatency, &h.RTTSameRack.P99),
+		durationRule("rtt_cross_rack", maxHardwareLatency, &h.RTTCrossRack.Median),
+		durationRule("rtt_cross_rack_p99", maxHardwareLatency, &h.RTTCrossRack.P99),
 		throughputRule("disk_write", &h.DiskWrite),
 		throughputRule("disk_burst", &h.DiskBurst),
-		machineSpanRule("disk_credit", 24*time.Hour, &h.DiskCredit),
+		durationRule("disk_credit", 24*time.Hour, &h.DiskCredit),
 		throughputRule("disk_read", &h.DiskRead),
 		{Name: "disk_shared", Binding: kafkaconfig.BindBool(&h.DiskShared)},
-		machineSpanRule("disk_seek", maxMachineLag, &h.DiskSeek),
-		machineSpanRule("fsync", maxMachineLag, &h.Fsync.Median),
-		machineSpanRule("fsync_p99", maxMachineLag, &h.Fsync.P99),
-		machineSpanRule("cpu_per_mb", maxMachineLag, &h.CPUPerMB),
-		machineSpanRule("cpu_per_request", maxMachineLag, &h.CPUPerRequest),
+		durationRule("disk_seek", maxHardwareLatency, &h.DiskSeek),
+		durationRule("fsync", maxHardwareLatency, &h.Fsync.Median),
+		durationRule("fsync_p99", maxHardwareLatency, &h.Fsync.P99),
+		durationRule("cpu_per_mb", maxHardwareLatency, &h.CPUPerMB),
+		durationRule("cpu_per_request", maxHardwareLatency, &h.CPUPerRequest),
 		numberRule("cpu_idle", 0, maxCores, &h.CPUIdle),
 		numberRule("cpu_other", 0, maxCores, &h.CPUOther),
-		machineSpanRule("wakeup", maxMachineLag, &h.Wakeup.Median),
-		machineSpanRule("wakeup_p99", maxMachineLag, &h.Wakeup.P99),
-		machineSpanRule("client_delay", maxMachineLag, &h.ClientDelay.Median),
-		machineSpanRule("client_delay_p99", maxMachineLag, &h.ClientDelay.P99),
-		machineSpanRule("client_cpu", maxMachineLag, &h.ClientCPU),
-		machineSpanRule("java_client_cpu", maxMachineLag, &h.JavaClientCPU),
-		machineSpanRule("replica_delay", maxMachineLag, &h.ReplicaDelay.Median),
-		machineSpanRule("replica_delay_p99", maxMachineLag, &h.ReplicaDelay.P99),
-		machineSpanRule("metadata_apply", maxMachineLag, &h.MetadataApply.Median),
-		machineSpanRule("metadata_apply_p99", maxMachineLag, &h.MetadataApply.P99),
-		machineSpanRule("gc_every", maxMachineLag, &h.GCEvery.Median),
-		machineSpanRule("gc_every_p99", maxMachineLag, &h.GCEvery.P99),
-		machineSpanRule("gc_pause", maxMachineLag, &h.GCPause.Median),
-		machineSpanRule("gc_pause_p99", maxMachineLag, &h.GCPause.P99),
+		durationRule("wakeup", maxHardwareLatency, &h.Wakeup.Median),
+		durationRule("wakeup_p99", maxHardwareLatency, &h.Wakeup.P99),
+		durationRule("client_delay", maxHardwareLatency, &h.ClientDelay.Median),
+		durationRule("client_delay_p99", maxHardwareLatency, &h.ClientDelay.P99),
+		durationRule("client_cpu", maxHardwareLatency, &h.ClientCPU),
+		durationRule("java_client_cpu", maxHardwareLatency, &h.JavaClientCPU),
+		durationRule("replica_delay", maxHardwareLatency, &h.ReplicaDelay.Median),
+		durationRule("replica_delay_p99", maxHardwareLatency, &h.ReplicaDelay.P99),
+		durationRule("metadata_apply", maxHardwareLatency, &h.MetadataApply.Median),
+		durationRule("metadata_apply_p99", maxHardwareLatency, &h.MetadataApply.P99),
+		durationRule("gc_every", maxHardwareLatency, &h.GCEvery.Median),
+		durationRule("gc_every_p99", maxHardwareLatency, &h.GCEvery.P99),
+		durationRule("gc_pause", maxHardwareLatency, &h.GCPause.Median),
+		durationRule("gc_pause_p99", maxHardwareLatency, &h.GCPause.P99),
 		sizeRule("page_cache", maxPageCache, &h.PageCache),
 		throughputRule("recovery_rate", &h.RecoveryRate),
-		machineSpanRule("clean_load", maxMachineLoad, &h.CleanLoad.Median),
-		machineSpanRule("clean_load_p99", maxMachineLoad, &h.CleanLoad.P99),
+		durationRule("clean_load", maxStartupTime, &h.CleanLoad.Median),
+		durationRule("clean_load_p99", maxStartupTime, &h.CleanLoad.P99),
 		numberRule("price_per_hour", 0, 1e6, &h.PricePerHour),
 		sizeRule("disk", maxDisk, &h.Disk),
 	}
@@ -112,7 +112,7 @@ func throughputRule(name string, field *unit.ByteRate) kafkaconfig.Rule {
 	}}}
 }
 
-// ThroughputRange says which throughputs a machine or a process can have.
+// ThroughputRange describes the valid throughputs of a machine or a process, for error messages.
 const ThroughputRange = "from 1 KB/s to 1 TB/s"
 
 // IsValidThroughput reports whether v is within ThroughputRange.
@@ -120,7 +120,7 @@ func IsValidThroughput(v unit.ByteRate) bool {
 	return v >= unit.ByteRate(unit.KB) && v <= maxThroughput
 }
 
-func machineSpanRule(name string, high time.Duration, field *time.Duration) kafkaconfig.Rule {
+func durationRule(name string, high time.Duration, field *time.Duration) kafkaconfig.Rule {
 	return kafkaconfig.Rule{Name: name, Binding: kafkaconfig.Binding{Set: func(text string) error {
 		v, err := quantity.ParseDuration(text)
 		if err == nil && v > high {
@@ -133,7 +133,7 @@ func machineSpanRule(name string, high time.Duration, field *time.Duration) kafk
 	}}}
 }
 
-// scaleTime is d times factor to the nanosecond, at most longest.
-func scaleTime(d time.Duration, factor float64, longest time.Duration) time.Duration {
+// scaleDurationCapped returns d times factor, rounded to the nanosecond and capped at longest.
+func scaleDurationCapped(d time.Duration, factor float64, longest time.Duration) time.Duration {
 	return time.Duration(math.Round(min(float64(d)*factor, float64(longest))))
 }

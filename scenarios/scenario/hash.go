@@ -12,9 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// ComputeHash is the SHA-256 of what the scenario means: the resolved Spec without
-// where it came from, how it was laid out and how it was described. Two files
-// that mean the same have the same hash.
+// ComputeHash returns the SHA-256 of the resolved Spec, excluding its source, layout and
+// description. Two files with the same meaning have the same hash.
 func (s *Spec) ComputeHash() string {
 	canonical := *s
 	canonical.Source, canonical.Description, canonical.SHA256, canonical.Unsupported = "", "", "", nil
@@ -26,22 +25,22 @@ func (s *Spec) ComputeHash() string {
 	canonical.Producers = slices.Clone(s.Producers)
 	for i := range canonical.Producers {
 		canonical.Producers[i].Settings, canonical.Producers[i].Options = nil, nil
-		hide(&canonical.Producers[i].CommitEvery, DefaultCommitInterval)
-		hideLater(&canonical.Producers[i].Config, kafkaconfig.DefaultProducerConfig(s.Producers[i].Client))
+		zeroIfDefault(&canonical.Producers[i].CommitEvery, DefaultCommitInterval)
+		omitDefaults(&canonical.Producers[i].Config, kafkaconfig.DefaultProducerConfig(s.Producers[i].Client))
 	}
 	canonical.Groups = slices.Clone(s.Groups)
 	for i := range canonical.Groups {
 		canonical.Groups[i].Settings = nil
-		hideLater(&canonical.Groups[i].Config, kafkaconfig.DefaultConsumerConfig(s.Groups[i].Client, s.Groups[i].Protocol))
-		canonical.Groups[i].Config.ResetRewind = 0 // whatever it is, nobody has written it
-		hide(&canonical.Groups[i].Config.Streams, kafkaconfig.DefaultStreamsConfig())
+		omitDefaults(&canonical.Groups[i].Config, kafkaconfig.DefaultConsumerConfig(s.Groups[i].Client, s.Groups[i].Protocol))
+		canonical.Groups[i].Config.ResetRewind = 0 // a scenario cannot set this field directly
+		zeroIfDefault(&canonical.Groups[i].Config.Streams, kafkaconfig.DefaultStreamsConfig())
 		if a := s.Groups[i].Autoscaler; a != nil {
-			hide(&canonical.Groups[i].Startup, a.Startup) // which has it too
+			zeroIfDefault(&canonical.Groups[i].Startup, a.Startup) // the autoscaler's config already holds this value
 		}
-		canonical.Groups[i].Writer = s.Groups[i].ownWriter()
+		canonical.Groups[i].Writer = s.Groups[i].canonicalForwardProducer()
 		if state := s.Groups[i].State; state != nil {
 			other := *state
-			hide(&other.Restore, DefaultRestoreRate)
+			zeroIfDefault(&other.Restore, DefaultRestoreRate)
 			canonical.Groups[i].State = &other
 		}
 	}
@@ -49,7 +48,8 @@ func (s *Spec) ComputeHash() string {
 	for i := range canonical.Objectives {
 		canonical.Objectives[i].Expression = ""
 	}
-	// encoding/json orders map keys and writes the shortest exact floats.
+	// The encoding is deterministic: encoding/json sorts map keys and writes the shortest exact
+	// floats.
 	text, err := json.Marshal(&canonical)
 	if err != nil {
 		panic(fmt.Sprintf("scenarios: a spec without a canonical form: %v", err))
@@ -60,63 +60,65 @@ func (s *Spec) ComputeHash() string {
 
 // canonicalStorage returns copies of the clusters and topics in the form that is hashed.
 func (s *Spec) canonicalStorage() (clusters []Cluster, topics []Topic) {
-	sized := s.DisksHaveSize()          // the delay of file deletion changes a run only if a disk can fill up
-	clusters = slices.Clone(s.Clusters) // settings as written: Config says what they mean
+	hasDiskLimit := s.HasDiskCapacityLimit() // the delay of file deletion changes a run only if a disk can fill up
+	clusters = slices.Clone(s.Clusters)      // Settings is dropped below, because Config holds its meaning
 	for i := range clusters {
 		clusters[i].Settings = nil
-		if !sized {
+		if !hasDiskLimit {
 			clusters[i].Config.ReplicaDeleteDelay = kafkaconfig.DefaultFileDeleteDelay
 		}
-		hideLater(&clusters[i].Config, kafkaconfig.DefaultBrokerConfig())
-		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].spreadControllers()) {
-			clusters[i].ControllerRacks = nil // the same whether the file says so or not
+		omitDefaults(&clusters[i].Config, kafkaconfig.DefaultBrokerConfig())
+		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].defaultControllerRacks()) {
+			clusters[i].ControllerRacks = nil // explicit default placement hashes like implicit placement
 		}
 	}
 	topics = slices.Clone(s.Topics)
-	usual := kafkaconfig.DefaultTopicConfig()
+	defaults := kafkaconfig.DefaultTopicConfig()
 	for i := range topics {
 		topics[i].Settings = nil
-		if !sized {
+		if !hasDiskLimit {
 			topics[i].Config.FileDeleteDelay = kafkaconfig.DefaultFileDeleteDelay
 		}
-		hideLater(&topics[i].Config, usual)
+		omitDefaults(&topics[i].Config, defaults)
 	}
 	return clusters, topics
 }
 
-// ownWriter is what a file says of the producer with which a group forwards, nil if it is the usual one.
-func (g *Group) ownWriter() *Producer {
+// canonicalForwardProducer returns the hashed form of the producer with which a group forwards
+// records, or nil if that producer has only default settings.
+func (g *Group) canonicalForwardProducer() *Producer {
 	if g.Writer == nil {
 		return nil
 	}
-	config, usual := g.Writer.Config, kafkaconfig.DefaultProducerConfig(g.Writer.Client)
-	every := g.Writer.CommitEvery
-	hide(&every, DefaultCommitInterval)
-	if g.Writer.Client == g.Client && config == usual && every == 0 {
+	config, defaults := g.Writer.Config, kafkaconfig.DefaultProducerConfig(g.Writer.Client)
+	commitInterval := g.Writer.CommitEvery
+	zeroIfDefault(&commitInterval, DefaultCommitInterval)
+	if g.Writer.Client == g.Client && config == defaults && commitInterval == 0 {
 		return nil
 	}
-	hideLater(&config, usual)
-	return &Producer{Client: g.Writer.Client, Config: config, CommitEvery: every}
+	omitDefaults(&config, defaults)
+	return &Producer{Client: g.Writer.Client, Config: config, CommitEvery: commitInterval}
 }
 
-// hideLater leaves out the defaults of settings that the model learned to use later, whose fields are tagged
-// omitempty: a scenario that does not name them means what it meant, and keeps its hash.
-func hideLater[C any](config *C, otherwise C) {
-	fields, defaults := reflect.ValueOf(config).Elem(), reflect.ValueOf(otherwise)
+// omitDefaults zeroes the omitempty fields of config that have their default value. Such fields
+// were added after hashes were first stored, so a scenario that does not set them must keep its
+// hash.
+func omitDefaults[C any](config *C, defaultConfig C) {
+	fields, defaults := reflect.ValueOf(config).Elem(), reflect.ValueOf(defaultConfig)
 	for i := range fields.NumField() {
 		switch field := fields.Field(i); {
 		case !strings.Contains(string(fields.Type().Field(i).Tag), "omitempty"):
 		case field.Equal(defaults.Field(i)):
 			field.SetZero()
 		case field.IsZero() && field.CanInt():
-			field.SetInt(-1) // a 0 that somebody has written is not the default
+			field.SetInt(-1) // distinguish an explicit 0 from an omitted default
 		}
 	}
 }
 
-// hide makes a value that is the default the zero one, which the hash leaves out.
-func hide[T comparable](field *T, otherwise T) {
-	if *field == otherwise {
+// zeroIfDefault sets a field to its zero value if it equals the default, so that the hash omits it.
+func zeroIfDefault[T comparable](field *T, defaultValue T) {
+	if *field == defaultValue {
 		*field = *new(T)
 	}
 }

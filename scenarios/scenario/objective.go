@@ -1,20 +1,21 @@
 package scenario
 
-// Objective is a condition on the result, judged with confidence.
+// Objective is a condition on the result that is evaluated with a confidence interval.
 type Objective struct {
-	Expression string // as written
+	Expression string // the objective as written in the file
 	Aggregate  Aggregate
-	Quantile   float64 // AggregateQuantile: 0..1
-	Metric     string  // with its labels as written: lag.records{group=g}
+	Quantile   float64 // quantile in 0..1, for AggregateQuantile
+	Metric     string  // metric name with labels as written, such as lag.records{group=g}
 	Op         Op
-	Value      float64 // in base units: s, bytes, ratio, records
-	// Probability: P(Metric InnerOp InnerValue) Op Value.
+	Value      float64 // threshold in base units: seconds, bytes, ratio or records
+	// InnerOp and InnerValue apply to AggregateProbability, whose condition is P(Metric InnerOp
+	// InnerValue) Op Value.
 	InnerOp    Op
 	InnerValue float64
-	Alert      *AlertObjective `json:",omitempty"` // nil: it judges a metric
+	Alert      *AlertObjective `json:",omitempty"` // nil if the objective is about a metric
 }
 
-// Aggregate is what of a metric an objective judges.
+// Aggregate selects the statistic of a metric that an objective evaluates.
 type Aggregate uint8
 
 // Aggregates; the zero value is the plain metric.
@@ -28,10 +29,10 @@ const (
 	AggregateProbability
 )
 
-// Op is a comparison.
+// Op is a comparison operator.
 type Op uint8
 
-// Comparisons.
+// Comparison operators.
 const (
 	OpLess Op = iota + 1
 	OpLessEqual
@@ -41,7 +42,7 @@ const (
 	OpNotEqual
 )
 
-// String is the comparison as an objective writes it.
+// String returns the operator as it is written in an objective.
 func (o Op) String() string {
 	switch o {
 	case OpLessEqual:

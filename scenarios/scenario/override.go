@@ -7,29 +7,29 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// An Override replaces a value of a scenario before it is checked, or adds one:
-// what --set PATH=VALUE gives.
+// An Override replaces or adds a value in a scenario before it is validated, as --set PATH=VALUE
+// does.
 type Override struct {
-	Path  string // producers.playback.config.acks
-	Value string // as a file would have it
+	Path  string // such as producers.playback.config.acks
+	Value string // in the syntax of a scenario file
 }
 
-// String is the override as ParseOverride reads it.
+// String returns the override as PATH=VALUE, the form that parse.ParseOverride reads.
 func (o Override) String() string { return o.Path + "=" + o.Value }
 
-// Secret reports whether the override says something that is nobody's business.
-func (o Override) Secret() bool { return RedactOverrides([]Override{o})[0] != o }
+// ContainsSecret reports whether the override contains a secret, such as a password.
+func (o Override) ContainsSecret() bool { return RedactOverrides([]Override{o})[0] != o }
 
-// RedactOverrides hides what overrides say of secrets.
+// RedactOverrides returns a copy of overrides with all secrets redacted.
 func RedactOverrides(overrides []Override) []Override {
-	shown := slices.Clone(overrides)
-	for i := range shown {
-		o := &shown[i]
+	redacted := slices.Clone(overrides)
+	for i := range redacted {
+		o := &redacted[i]
 		if _, name, inConfig := strings.Cut(o.Path, ".config."); inConfig && diag.IsSecret(name) {
 			o.Value = diag.Redacted
 		} else if strings.HasPrefix(o.Value, "{") || strings.HasPrefix(o.Value, "[") {
 			o.Value = diag.RedactYAML(o.Value)
 		}
 	}
-	return shown
+	return redacted
 }

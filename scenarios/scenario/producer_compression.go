@@ -18,7 +18,8 @@ type Compression struct {
 	Measured bool
 }
 
-// FormatCompressionRatio formats the producer's compression ratio as the scenario key has it.
+// FormatCompressionRatio formats the producer's compression ratio as a value of the
+// compression_ratio key.
 func (p *Producer) FormatCompressionRatio() string {
 	return strconv.FormatFloat(math.Round(100/p.Config.CompressionRatio)/100, 'f', -1, 64)
 }
@@ -83,7 +84,7 @@ func (s *Spec) CompressionNote() string {
 // that forward them.
 type Inflow struct {
 	Producer *Producer
-	Share    float64 // of the producer's records
+	Share    float64 // fraction of the producer's records that reach the topic
 	// RecordSize is the mean size of a record in the topic, in bytes. Consumers decompress what they
 	// read, so only the compression of the client that writes to this topic counts.
 	RecordSize float64
@@ -94,7 +95,7 @@ func (s *Spec) Inflows(topic int) []Inflow {
 	var all []Inflow
 	for i := range s.Producers {
 		p := &s.Producers[i]
-		if topics := p.Writes(); slices.Contains(topics, topic) {
+		if topics := p.TopicIndexes(); slices.Contains(topics, topic) {
 			all = append(all, Inflow{p, 1 / float64(len(topics)), float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
 		}
 	}
@@ -103,7 +104,7 @@ func (s *Spec) Inflows(topic int) []Inflow {
 		if g.Forward == nil || *g.Forward != topic {
 			continue
 		}
-		for _, source := range g.Topics { // forwardLoops has rejected cycles
+		for _, source := range g.Topics { // the parser has rejected forwarding cycles
 			for _, in := range s.Inflows(source) {
 				in.RecordSize = float64(in.Producer.RecordSize.Mean) * g.Writer.Config.CompressionRatio
 				all = append(all, in)

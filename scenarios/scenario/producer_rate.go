@@ -6,46 +6,48 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Shape is the form of a rate over time.
-type Shape uint8
+// RateShape is the form of a rate curve over time.
+type RateShape uint8
 
-// Shapes of a rate.
+// Shapes of a rate curve.
 const (
-	ConstantRate Shape = iota + 1
-	DiurnalRate        // smooth between trough and peak
-	StepRate           // piecewise constant
-	TraceRate          // linear between points
+	ConstantRate RateShape = iota + 1
+	DiurnalRate            // varies smoothly between trough and peak
+	StepRate               // piecewise constant
+	TraceRate              // interpolated linearly between points
 )
 
-// A Curve is a rate over simulated time.
-type Curve struct {
-	Shape  Shape
-	Peak   unit.Rate // constant: the rate; diurnal: the highest
-	Trough unit.Rate // diurnal: the lowest (Peak / peak_to_trough)
+// A RateCurve is a rate as a function of simulated time.
+type RateCurve struct {
+	Shape  RateShape
+	Peak   unit.Rate // the constant rate, or the highest diurnal rate
+	Trough unit.Rate // the lowest diurnal rate (Peak / peak_to_trough)
 	Period time.Duration
-	Phase  time.Duration // highest at Period/2 + Phase
-	// Weekend multiplies the rate on days 6 and 7 of each week of 7 periods; 1 when absent.
-	Weekend float64
-	Points  []RatePoint // steps and traces, ascending
-	Begins  string      `json:"-"` // what the clock shows at the first point of a trace, as table.Moment writes it; "" where it has no clock
-	Bursts  []Burst
+	Phase  time.Duration // the peak is at Period/2 + Phase
+	// Weekend multiplies the rate on days 6 and 7 of each week, where a day is one Period. It
+	// defaults to 1.
+	Weekend        float64
+	Points         []RatePoint // points of a step or trace curve, in time order
+	StartClockTime string      `json:"-"` // wall-clock time of a trace's first point, formatted by timeseries.ClockTime; "" if unknown
+	Bursts         []Burst
 }
 
-// A RatePoint is the rate from At on (steps), or at At (traces).
+// A RatePoint is the rate from At onwards in a step curve, or the rate at At in a trace.
 type RatePoint struct {
 	At   time.Duration
 	Rate unit.Rate
 }
 
-// A Burst multiplies the curve: linear from 1 to Factor during Rise, Factor
-// during Hold, linear back during Decay.
+// A Burst multiplies a rate curve by a factor that rises linearly from 1 to Factor during Rise,
+// stays there during Hold, and falls linearly back to 1 during Decay.
 type Burst struct {
 	At, Rise, Hold, Decay time.Duration
 	Factor                float64
 }
 
-// mean is about the rate between two times, without bursts: of a diurnal curve that of a whole day.
-func (c *Curve) mean(from, to time.Duration) float64 {
+// meanRate returns the approximate mean rate between two times, ignoring bursts. For a diurnal
+// curve it returns the mean over a whole day.
+func (c *RateCurve) meanRate(from, to time.Duration) float64 {
 	switch c.Shape {
 	case DiurnalRate:
 		return float64(c.Peak+c.Trough) / 2

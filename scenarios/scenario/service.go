@@ -5,34 +5,39 @@ import (
 	"time"
 )
 
-// CallAgain is how long a consumer waits before it repeats a call that has failed, unless its retries name a longer pause.
-const CallAgain = 100 * time.Millisecond
+// DefaultCallBackoff is how long a consumer waits before retrying a failed service call, unless its
+// retry settings give a longer backoff.
+const DefaultCallBackoff = 100 * time.Millisecond
 
-// A Service is what others call, and wait for: equal instances with so many threads each. A store is one too.
+// A Service is a set of identical instances, each with a fixed thread pool, that handle synchronous
+// calls. A data store is also modelled as a Service.
 type Service struct {
 	Name      string
 	Instances int
-	Threads   int // of an instance
+	Threads   int // threads per instance
 	Time      ServiceTime
-	Calls     []int         `json:",omitempty"` // of other services, one after the other, as indices in Spec.Services
-	Timeout   time.Duration // of each try to call one
+	Calls     []int         `json:",omitempty"` // indexes into Spec.Services of the services it calls, in call order
+	Timeout   time.Duration // timeout of each attempt to call another service
 	Retries   int
-	Backoff   time.Duration // before each of them
-	Network   time.Duration `json:",omitempty"` // a call's way to it, and its answer's way back
-	// Publishes is the producer, as an index in Spec.Producers, that gets a record of each call; nil: none does.
+	Backoff   time.Duration // wait before each retry
+	Network   time.Duration `json:",omitempty"` // network delay of a call to this service and of its response
+	// Publishes is the index into Spec.Producers of the producer that sends a record for each call,
+	// or nil if there is none.
 	Publishes    *int `json:",omitempty"`
-	Acknowledged bool `json:",omitempty"` // it answers when the record is acknowledged, and not when it is in the producer's buffer
+	Acknowledged bool `json:",omitempty"` // respond only once the record is acknowledged, not once it is buffered
 }
 
-// PublisherOf is the service that gives a producer its records; -1: none does.
+// PublisherOf returns the index of the service that supplies a producer's records, or -1 if there
+// is none.
 func (s *Spec) PublisherOf(producer int) int {
 	return slices.IndexFunc(s.Services, func(v Service) bool { return v.Publishes != nil && *v.Publishes == producer })
 }
 
-// PublishersBehind are the services that publish and are called, directly or by others, through a service, itself included.
-func (s *Spec) PublishersBehind(service int) []int {
+// ReachablePublishers returns the services that publish records and that a call to the given
+// service reaches directly or indirectly, including the service itself.
+func (s *Spec) ReachablePublishers(service int) []int {
 	var all []int
-	for i, calls := range s.CallsBehind(service) {
+	for i, calls := range s.CallFanOut(service) {
 		if calls > 0 && s.Services[i].Publishes != nil {
 			all = append(all, i)
 		}
@@ -40,9 +45,10 @@ func (s *Spec) PublishersBehind(service int) []int {
 	return all
 }
 
-// CallsBehind is how many calls each service gets where these get one each, and none fails.
-func (s *Spec) CallsBehind(called ...int) []float64 {
-	var order []int // each behind all that it calls
+// CallFanOut returns how many calls each service receives if each of entryServices is called once
+// and no call fails.
+func (s *Spec) CallFanOut(entryServices ...int) []float64 {
+	var order []int // post-order: each service comes after the services it calls
 	seen := make([]bool, len(s.Services))
 	var visit func(i int)
 	visit = func(i int) {
@@ -56,7 +62,7 @@ func (s *Spec) CallsBehind(called ...int) []float64 {
 		order = append(order, i)
 	}
 	calls := make([]float64, len(s.Services))
-	for _, i := range called {
+	for _, i := range entryServices {
 		visit(i)
 		calls[i]++
 	}
@@ -68,25 +74,26 @@ func (s *Spec) CallsBehind(called ...int) []float64 {
 	return calls
 }
 
-// Takes is how long a thread needs for a record on average, with the services that it calls.
-func (p *Processing) Takes() time.Duration { return p.Time + p.Waits }
+// TotalTime returns the mean time that a thread spends on a record, including service calls.
+func (p *Processing) TotalTime() time.Duration { return p.Time + p.ServiceWait }
 
-// ServiceTime is the time that a call takes a thread, without those that it makes itself.
+// ServiceTime is the time that a service's thread spends on one call, excluding the calls that it
+// makes to other services.
 type ServiceTime struct {
 	Distribution Distribution
-	Time         time.Duration // mean; lognormal: median
-	P99          time.Duration `json:",omitempty"` // lognormal
+	Time         time.Duration // the mean, or the median if the distribution is lognormal
+	P99          time.Duration `json:",omitempty"` // 99th percentile, for the lognormal distribution
 }
 
-// Requests are what somebody outside, such as all devices, asks of a service.
-type Requests struct {
+// A RequestSource is a stream of external requests to a service, such as those of all user devices.
+type RequestSource struct {
 	Name       string
-	To         int // index in Spec.Services
-	Rate       Curve
+	To         int // index into Spec.Services
+	Rate       RateCurve
 	Arrivals   Arrivals
 	RecordSize RecordSize
-	Timeout    time.Duration // of each try
+	Timeout    time.Duration // timeout of each attempt
 	Retries    int
-	Backoff    time.Duration // before each of them
-	Buffer     int           // how many can wait for a retry at a time; the next one is dropped
+	Backoff    time.Duration // wait before each retry
+	Buffer     int           // maximum number of requests waiting for a retry; further ones are dropped
 }

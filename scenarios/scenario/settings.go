@@ -9,151 +9,153 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// InEffect is a setting as it is simulated, and where it comes from.
-type InEffect struct {
-	Name  string // Kafka's, or the client's own
-	Value string // as Kafka writes it
-	From  string // where it is written, as in server.properties:3; "": nowhere
-	// Default is whose default it is; "" of what is written, and of what follows from other settings.
-	Default string
-	Status  kafkaconfig.SettingStatus
-	Reason  string // why the setting is harmless or invalid, or what it would change; "" if it is modelled
+// An EffectiveSetting is the value of a setting that the simulation uses, and its origin.
+type EffectiveSetting struct {
+	Name   string // Kafka's name, or the name of a client option
+	Value  string // in Kafka's syntax
+	Source string // where the setting is written, such as server.properties:3; "" if it is not
+	// DefaultOf names the software whose default the value is. It is empty for a value that is set
+	// explicitly or derived from other settings.
+	DefaultOf string
+	Status    kafkaconfig.SettingStatus
+	Reason    string // why the setting is harmless or invalid, or what it would change; "" if it is modelled
 }
 
-// SettingsOf are the settings of a cluster, a topic, a client or a group, or of several that are alike: first those
-// that somebody has written.
-type SettingsOf struct {
-	Paths    []string // as --set has them: producers.playback
-	Whose    string   // defaults they have where nobody says anything
-	Settings []InEffect
+// A SettingsGroup holds the effective settings of a cluster, topic, producer or consumer group, or
+// of several with identical settings. Explicit settings come first.
+type SettingsGroup struct {
+	Paths      []string // paths in --set syntax, such as producers.playback
+	DefaultsOf string   // the software whose defaults apply to settings that are not set
+	Settings   []EffectiveSetting
 }
 
-// kafkasDefault is what InEffect calls a default of Kafka, and of its client of Java.
-const kafkasDefault = "Kafka"
+// kafkaDefaultsName labels the defaults of Kafka and of its Java client in an EffectiveSetting.
+const kafkaDefaultsName = "Kafka"
 
-// InEffect lists the settings of all clusters, topics, producers and groups, those that are alike once.
-func (s *Spec) InEffect() []SettingsOf {
-	var all []SettingsOf
+// EffectiveSettings returns the settings of all clusters, topics, producers and consumer groups.
+// Those with identical settings share one entry.
+func (s *Spec) EffectiveSettings() []SettingsGroup {
+	var all []SettingsGroup
 	found := make(map[string]int)
-	s.eachOwner(func(o *owner) {
-		settings := o.inEffect(s)
-		key := fmt.Sprint(o.place, settings)
-		if i, alike := found[key]; alike {
+	s.forEachSettingsOwner(func(o *settingsOwner) {
+		settings := o.effectiveSettings(s)
+		key := fmt.Sprint(o.scope, settings)
+		if i, seen := found[key]; seen {
 			all[i].Paths = append(all[i].Paths, o.path)
 			return
 		}
 		found[key] = len(all)
-		all = append(all, SettingsOf{[]string{o.path}, o.whose, settings})
+		all = append(all, SettingsGroup{[]string{o.path}, o.defaultsOf, settings})
 	})
 	return all
 }
 
-// An owner is whose settings are listed.
-type owner struct {
-	place    kafkaconfig.Scope
-	path     string
-	settings [][]Setting // as written: config, client_options, and what is beside them
-	above    []Setting   // of a topic: what its cluster gives to all
-	whose    string      // the defaults are
-	// rules are of what is simulated, and of defaults.
+// A settingsOwner is a cluster, topic, producer or consumer group whose settings are listed.
+type settingsOwner struct {
+	scope           kafkaconfig.Scope
+	path            string
+	settings        [][]Setting // explicit settings: config, client_options and other settings
+	clusterSettings []Setting   // for a topic, the cluster settings that supply its defaults
+	defaultsOf      string      // the software whose defaults apply
+	// rules returns the setting rules bound to the simulated config and to the default config.
 	rules func() (simulated, usual []kafkaconfig.Rule)
 }
 
-func (s *Spec) eachOwner(visit func(*owner)) {
+func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
 	for i := range s.Clusters {
 		c := &s.Clusters[i]
 		path := "cluster"
 		if c.Name != "" {
 			path = "clusters." + c.Name
 		}
-		visit(&owner{kafkaconfig.BrokerScope, path, [][]Setting{c.Settings, c.Others}, nil, kafkasDefault, func() ([]kafkaconfig.Rule, []kafkaconfig.Rule) {
-			usual := kafkaconfig.DefaultBrokerConfig()
-			return kafkaconfig.BrokerRules(&c.Config), kafkaconfig.BrokerRules(&usual)
+		visit(&settingsOwner{kafkaconfig.BrokerScope, path, [][]Setting{c.Settings, c.OtherSettings}, nil, kafkaDefaultsName, func() ([]kafkaconfig.Rule, []kafkaconfig.Rule) {
+			defaults := kafkaconfig.DefaultBrokerConfig()
+			return kafkaconfig.BrokerRules(&c.Config), kafkaconfig.BrokerRules(&defaults)
 		}})
 	}
 	for i := range s.Topics {
 		t := &s.Topics[i]
-		visit(&owner{kafkaconfig.TopicScope, "topics." + t.Name, [][]Setting{t.Settings, t.Others}, s.Clusters[t.Cluster].Settings, kafkasDefault, func() ([]kafkaconfig.Rule, []kafkaconfig.Rule) {
-			usual := kafkaconfig.DefaultTopicConfig()
-			return kafkaconfig.TopicRules(&t.Config), kafkaconfig.TopicRules(&usual)
+		visit(&settingsOwner{kafkaconfig.TopicScope, "topics." + t.Name, [][]Setting{t.Settings, t.OtherSettings}, s.Clusters[t.Cluster].Settings, kafkaDefaultsName, func() ([]kafkaconfig.Rule, []kafkaconfig.Rule) {
+			defaults := kafkaconfig.DefaultTopicConfig()
+			return kafkaconfig.TopicRules(&t.Config), kafkaconfig.TopicRules(&defaults)
 		}})
 	}
 	for i := range s.Producers {
-		visit(s.Producers[i].owner())
+		visit(s.Producers[i].settingsOwner())
 	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		visit(&owner{kafkaconfig.ConsumerScope, "consumers." + g.Name, [][]Setting{g.Settings, g.Options, g.Others}, nil, whoseDefaults(g.Client), g.rules})
+		visit(&settingsOwner{kafkaconfig.ConsumerScope, "consumers." + g.Name, [][]Setting{g.Settings, g.ClientOptions, g.OtherSettings}, nil, clientDefaultsName(g.Client), g.settingRules})
 		if g.Writer != nil {
-			visit(g.Writer.owner())
+			visit(g.Writer.settingsOwner())
 		}
 	}
 }
 
-func (p *Producer) owner() *owner {
-	return &owner{kafkaconfig.ProducerScope, "producers." + p.Name, [][]Setting{p.Settings, p.Options, p.Others}, nil, whoseDefaults(p.Client), p.rules}
+func (p *Producer) settingsOwner() *settingsOwner {
+	return &settingsOwner{kafkaconfig.ProducerScope, "producers." + p.Name, [][]Setting{p.Settings, p.Options, p.OtherSettings}, nil, clientDefaultsName(p.Client), p.settingRules}
 }
 
-// whoseDefaults says whose defaults a client has.
-func whoseDefaults(c Client) string {
+// clientDefaultsName returns the name of the software whose defaults a client uses.
+func clientDefaultsName(c Client) string {
 	if c == FranzGo {
 		return "franz-go"
 	}
-	return kafkasDefault
+	return kafkaDefaultsName
 }
 
-func (p *Producer) rules() (simulated, usual []kafkaconfig.Rule) {
-	otherwise := kafkaconfig.DefaultProducerConfig(p.Client)
-	simulated, usual = kafkaconfig.ProducerRules(&p.Config), kafkaconfig.ProducerRules(&otherwise)
+func (p *Producer) settingRules() (simulated, defaults []kafkaconfig.Rule) {
+	defaultConfig := kafkaconfig.DefaultProducerConfig(p.Client)
+	simulated, defaults = kafkaconfig.ProducerRules(&p.Config), kafkaconfig.ProducerRules(&defaultConfig)
 	if p.Client != FranzGo {
-		return simulated, usual
+		return simulated, defaults
 	}
-	return append(kafkaconfig.ProducerScope.FranzGoSupports(simulated), kafkaconfig.FranzGoProducerOptions(&p.Config)...), append(usual, kafkaconfig.FranzGoProducerOptions(&otherwise)...)
+	return append(kafkaconfig.ProducerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoProducerOptions(&p.Config)...), append(defaults, kafkaconfig.FranzGoProducerOptions(&defaultConfig)...)
 }
 
-func (g *Group) rules() (simulated, usual []kafkaconfig.Rule) {
-	otherwise := kafkaconfig.DefaultConsumerConfig(g.Client, g.Protocol)
-	simulated, usual = kafkaconfig.ConsumerRules(g.Protocol, &g.Config), kafkaconfig.ConsumerRules(g.Protocol, &otherwise)
+func (g *Group) settingRules() (simulated, defaults []kafkaconfig.Rule) {
+	defaultConfig := kafkaconfig.DefaultConsumerConfig(g.Client, g.Protocol)
+	simulated, defaults = kafkaconfig.ConsumerRules(g.Protocol, &g.Config), kafkaconfig.ConsumerRules(g.Protocol, &defaultConfig)
 	if g.Protocol == ConsumerProtocol {
 		simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.Rule) bool {
 			return len(kafkaconfig.CheckBrokerControlled([]Setting{{Name: r.Name}})) > 0
 		})
 	}
 	if g.Client != FranzGo {
-		return simulated, usual
+		return simulated, defaults
 	}
-	return append(kafkaconfig.ConsumerScope.FranzGoSupports(simulated), kafkaconfig.FranzGoConsumerOptions(&g.Config)...), append(usual, kafkaconfig.FranzGoConsumerOptions(&otherwise)...)
+	return append(kafkaconfig.ConsumerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoConsumerOptions(&g.Config)...), append(defaults, kafkaconfig.FranzGoConsumerOptions(&defaultConfig)...)
 }
 
-// inEffect lists what is written, then the rest.
-func (o *owner) inEffect(s *Spec) []InEffect {
-	var all []InEffect
-	there := make(map[string]bool)
+// effectiveSettings returns the owner's explicit settings, followed by the remaining modelled ones.
+func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
+	var all []EffectiveSetting
+	listed := make(map[string]bool)
 	for _, written := range o.settings {
 		for i := range written {
-			if w := &written[i]; !there[w.Name] {
-				there[w.Name] = true
-				all = append(all, InEffect{w.Name, w.Value, s.whereIs(w), w.By, w.Status, w.Reason})
+			if w := &written[i]; !listed[w.Name] {
+				listed[w.Name] = true
+				all = append(all, EffectiveSetting{w.Name, w.Value, s.settingLocation(w), w.DefaultOf, w.Status, w.Reason})
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b InEffect) int {
+	slices.SortStableFunc(all, func(a, b EffectiveSetting) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Reason, b.Reason))
 	})
 	rules, defaults := o.rules()
 	for _, rule := range rules {
-		if there[rule.Name] {
+		if listed[rule.Name] {
 			continue
 		}
-		usual, _ := kafkaconfig.FindRule(defaults, rule.Name)
-		e := InEffect{Name: rule.Name, Value: o.valueOf(rule), Default: o.whose}
-		given := givesTopics(o.above, rule.Name)
+		defaultRule, _ := kafkaconfig.FindRule(defaults, rule.Name)
+		e := EffectiveSetting{Name: rule.Name, Value: o.valueOf(rule), DefaultOf: o.defaultsOf}
+		inherited := findTopicDefault(o.clusterSettings, rule.Name)
 		switch {
-		case given != nil:
-			e.From, e.Default = s.whereIs(given), given.By
-		case e.Value != o.valueOf(usual):
-			e.Default = ""
-		case e.Value == "" || rule.Default == "" && o.place.Defines(rule.Name): // it is off unless somebody gives it
+		case inherited != nil:
+			e.Source, e.DefaultOf = s.settingLocation(inherited), inherited.DefaultOf
+		case e.Value != o.valueOf(defaultRule):
+			e.DefaultOf = ""
+		case e.Value == "" || rule.Default == "" && o.scope.Defines(rule.Name): // the setting is disabled unless it is set
 			continue
 		}
 		all = append(all, e)
@@ -161,20 +163,22 @@ func (o *owner) inEffect(s *Spec) []InEffect {
 	return all
 }
 
-// valueOf is what a rule has stored, or the default that people read of.
-func (o *owner) valueOf(rule kafkaconfig.Rule) string {
+// valueOf returns the value that a rule is bound to, or the documented default if the rule has no
+// getter.
+func (o *settingsOwner) valueOf(rule kafkaconfig.Rule) string {
 	if rule.Get != nil {
 		return rule.Get()
 	}
-	if value := kafkaconfig.FranzGoDefault(rule.Name); value != "" && o.whose != kafkasDefault {
+	if value := kafkaconfig.FranzGoDefault(rule.Name); value != "" && o.defaultsOf != kafkaDefaultsName {
 		return value
 	}
 	return rule.Default
 }
 
-// givesTopics is the setting of a cluster that gives a topic's its default; nil if there is none.
-func givesTopics(cluster []Setting, topics string) *Setting {
-	for _, name := range append([]string{topics}, kafkaconfig.BrokerSynonyms(topics)...) {
+// findTopicDefault returns the cluster setting that supplies the default for a topic setting, or
+// nil if there is none.
+func findTopicDefault(cluster []Setting, topicSetting string) *Setting {
+	for _, name := range append([]string{topicSetting}, kafkaconfig.BrokerSynonyms(topicSetting)...) {
 		if i := slices.IndexFunc(cluster, func(s Setting) bool { return s.Name == name }); i >= 0 {
 			return &cluster[i]
 		}
@@ -182,36 +186,38 @@ func givesTopics(cluster []Setting, topics string) *Setting {
 	return nil
 }
 
-// whereIs says where a setting is written: in which line of which file, or in --set.
-func (s *Spec) whereIs(w *Setting) string {
+// settingLocation returns where a setting is written: FILE:LINE or "--set". It returns "" for a
+// framework's default.
+func (s *Spec) settingLocation(w *Setting) string {
 	switch {
-	case w.By != "":
+	case w.DefaultOf != "":
 		return ""
-	case w.Within != "":
-		if line := TrimPositionSuffix(w.Within); TrimPositionSuffix(line) != line {
-			return line // a manifest's has its column behind it
+	case w.ImportLocation != "":
+		if line := TrimPositionSuffix(w.ImportLocation); TrimPositionSuffix(line) != line {
+			return line // a location in a manifest also has a column, which is dropped
 		}
-		return w.Within
+		return w.ImportLocation
 	case w.Line < 0:
 		return "--set"
 	}
 	return fmt.Sprintf("%s:%d", s.Source, w.Line)
 }
 
-// Basis says in one line how many settings were taken from where, and whether any are from other files.
-func (s *Spec) Basis() (words string, files bool) {
+// SummarizeSettingSources returns one line that states how many settings came from each source, and
+// reports whether any came from an imported file.
+func (s *Spec) SummarizeSettingSources() (summary string, hasImportedFiles bool) {
 	seen, count := make(map[Setting]bool), make(map[string]int)
 	var sources []string
-	kafkas := true
-	s.eachOwner(func(o *owner) {
-		kafkas = kafkas && o.whose == kafkasDefault
+	onlyKafkaDefaults := true
+	s.forEachSettingsOwner(func(o *settingsOwner) {
+		onlyKafkaDefaults = onlyKafkaDefaults && o.defaultsOf == kafkaDefaultsName
 		for _, w := range slices.Concat(o.settings...) {
 			switch {
-			case w.By != "":
-				kafkas = false
+			case w.DefaultOf != "":
+				onlyKafkaDefaults = false
 			case !seen[w] && w.Status == kafkaconfig.Modelled:
-				seen[w], files = true, files || w.Within != ""
-				source := s.sourceOf(&w)
+				seen[w], hasImportedFiles = true, hasImportedFiles || w.ImportLocation != ""
+				source := s.settingSourceFile(&w)
 				if count[source]++; count[source] == 1 {
 					sources = append(sources, source)
 				}
@@ -223,26 +229,26 @@ func (s *Spec) Basis() (words string, files bool) {
 		parts = append(parts, fmt.Sprintf("%d from %s", count[source], source))
 	}
 	rest := "defaults"
-	if kafkas {
+	if onlyKafkaDefaults {
 		rest = "Kafka's defaults"
 	}
 	if parts == nil {
 		return "all settings are " + rest, false
 	}
-	return strings.Join(append(parts, "the rest are "+rest), ", "), files
+	return strings.Join(append(parts, "the rest are "+rest), ", "), hasImportedFiles
 }
 
-// TrimPositionSuffix cuts the last :NUMBER off a place.
-func TrimPositionSuffix(place string) string {
-	if i := strings.LastIndexByte(place, ':'); i > 0 && i < len(place)-1 && strings.Trim(place[i+1:], "0123456789") == "" {
-		return place[:i]
+// TrimPositionSuffix removes the last :NUMBER from a location such as FILE:LINE.
+func TrimPositionSuffix(location string) string {
+	if i := strings.LastIndexByte(location, ':'); i > 0 && i < len(location)-1 && strings.Trim(location[i+1:], "0123456789") == "" {
+		return location[:i]
 	}
-	return place
+	return location
 }
 
-// sourceOf is the file that a setting is from.
-func (s *Spec) sourceOf(w *Setting) string {
-	source := TrimPositionSuffix(s.whereIs(w))
+// settingSourceFile returns the name of the file that a setting comes from.
+func (s *Spec) settingSourceFile(w *Setting) string {
+	source := TrimPositionSuffix(s.settingLocation(w))
 	if source == s.Source {
 		return "this scenario"
 	}

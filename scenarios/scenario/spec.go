@@ -24,110 +24,112 @@ import (
 type Spec struct {
 	Name         string
 	Description  string
-	Source       string     // file it came from, or the name of an embedded one
-	Text         string     `json:"-"` // as its author wrote it; what it means is the hash's
-	Overrides    []Override `json:"-"` // of values in Text, in their order
-	Files        []File     `json:"-"` // that Text and Overrides name, as they were read
-	SHA256       string     // of the canonical form: equal meaning, equal hash
+	Source       string     // path of the scenario file, or the name of an embedded scenario
+	Text         string     `json:"-"` // original text of the file; not part of the hash
+	Overrides    []Override `json:"-"` // overrides applied to Text, in order
+	Files        []File     `json:"-"` // imported files that Text and Overrides refer to
+	SHA256       string     // hash of the canonical form; equal for equivalent scenarios
 	Duration     time.Duration
 	Drain        time.Duration
 	Warmup       time.Duration
 	Replications int
 	Seed         uint64
-	Precision    *Precision // nil when the file asks for none
+	Precision    *Precision // nil if the file sets no precision target
 
-	Clusters   []Cluster // at least one; the first is "" when written as cluster:
-	Topics     []Topic
-	Producers  []Producer
-	Groups     []Group
-	Services   []Service  `json:",omitempty"`
-	Requests   []Requests `json:",omitempty"`
-	Faults     []Fault
-	Objectives []Objective
-	Expect     []Objective `json:"-"` // what its author expects of the model, for tests; no verdict
-	Alerts     []RuleFile  `json:",omitempty"`
-	Scrape     Scrape      `json:",omitzero"`
+	Clusters     []Cluster // at least one; a cluster under the cluster: key has the name ""
+	Topics       []Topic
+	Producers    []Producer
+	Groups       []Group
+	Services     []Service       `json:",omitempty"`
+	Requests     []RequestSource `json:",omitempty"`
+	Faults       []Fault
+	Objectives   []Objective
+	Expectations []Objective `json:"-"` // the author's expectations of the model; used by tests, not for verdicts
+	Alerts       []RuleFile  `json:",omitempty"`
+	Scrape       Scrape      `json:",omitzero"`
 
-	// Unsupported lists what the file needs and some plane cannot do, or none: each
-	// Problem says which. UnsupportedBy and Unrunnable ask it.
+	// Unsupported lists the features of the scenario that one or more models do not support. Each
+	// Problem names those models. See UnsupportedBy and BlockingProblems.
 	Unsupported []Problem
-	Warnings    []Problem `json:"-"` // of what is valid and hardly meant
+	Warnings    []Problem `json:"-"` // about input that is valid but probably unintended
 }
 
-// Precision asks for replications until the interval of Metric is that narrow.
+// Precision requests more replications until the confidence interval of Metric is within
+// RelativeError.
 type Precision struct {
 	Metric        string
-	RelativeError float64 // half width of the 95 % interval over the estimate
+	RelativeError float64 // half-width of the 95 % confidence interval divided by the estimate
 	MaxTime       time.Duration
 }
 
-// A File is what a scenario read beside its own text, under the name that it gives the file.
-// Of Kafka's settings and of manifests it is what counts alone, so that it holds no password
-// and differs only where the meaning may.
+// A File is a file that a scenario imports, under the name that the scenario gives it. For Kafka
+// settings and manifests, Text holds only the relevant parts, so it contains no passwords and
+// changes only if the scenario's meaning may change.
 type File = stored.File
 
-// formerBuffer is kgo's MaxBufferedRecords before v1.22.
-const formerBuffer = 10000
+// legacyMaxBufferedRecords is the default of kgo's MaxBufferedRecords before v1.22.
+const legacyMaxBufferedRecords = 10000
 
-// FormerDefaults give a scenario the defaults that it had in format 1, where it names
-// none of its own: what was measured with them is predicted with them.
-func (s *Spec) FormerDefaults() []Override {
+// LegacyDefaultOverrides returns overrides that restore the defaults of format 1 wherever the
+// scenario sets no value. Measurements taken with those defaults must also be predicted with them.
+func (s *Spec) LegacyDefaultOverrides() []Override {
 	var changes []Override
 	for i := range s.Producers {
-		if p := &s.Producers[i]; p.Client == FranzGo && !kafkaconfig.Has(p.Options, "max_buffered_records") {
+		if p := &s.Producers[i]; p.Client == FranzGo && !kafkaconfig.HasSetting(p.Options, "max_buffered_records") {
 			changes = append(changes, Override{
-				Path: "producers." + strconv.Itoa(i) + ".client_options.max_buffered_records", Value: strconv.Itoa(formerBuffer),
+				Path: "producers." + strconv.Itoa(i) + ".client_options.max_buffered_records", Value: strconv.Itoa(legacyMaxBufferedRecords),
 			})
 		}
 	}
-	for i := range s.Groups { // clients were told to go back to the log's start
-		if g := &s.Groups[i]; g.Client == FranzGo && !kafkaconfig.Has(g.Settings, "auto.offset.reset") {
+	for i := range s.Groups { // in format 1, consumers reset to the earliest offset
+		if g := &s.Groups[i]; g.Client == FranzGo && !kafkaconfig.HasSetting(g.Settings, "auto.offset.reset") {
 			changes = append(changes, Override{Path: "consumers." + strconv.Itoa(i) + ".config.auto.offset.reset", Value: "earliest"})
 		}
 	}
 	return changes
 }
 
-// UnsupportedBy lists what the file needs and a plane cannot do, in the order of the file.
-func (s *Spec) UnsupportedBy(plane Plane) []Problem {
-	var lacking []Problem
+// UnsupportedBy returns the features of the scenario that a model does not support, in file order.
+func (s *Spec) UnsupportedBy(model ModelSet) []Problem {
+	var unsupported []Problem
 	for _, p := range s.Unsupported {
-		if p.Planes&plane != 0 {
-			lacking = append(lacking, p)
+		if p.Planes&model != 0 {
+			unsupported = append(unsupported, p)
 		}
 	}
-	return lacking
+	return unsupported
 }
 
-// Unrunnable lists what keeps every plane from running the file: what all of them lack, else
-// what each lacks. It is empty if one runs it.
-func (s *Spec) Unrunnable() []Problem {
+// BlockingProblems returns the problems that prevent every model from running the scenario: the
+// features that no model supports, or else those that each model lacks. It is empty if some model
+// can run the scenario.
+func (s *Spec) BlockingProblems() []Problem {
 	var common []Problem
 	for _, p := range s.Unsupported {
-		if p.Planes == diag.AllPlanes {
+		if p.Planes == diag.AllModels {
 			common = append(common, p)
 		}
 	}
-	if len(common) == 0 && len(s.UnsupportedBy(BatchPlane)) > 0 && len(s.UnsupportedBy(FlowPlane)) > 0 {
+	if len(common) == 0 && len(s.UnsupportedBy(BatchModel)) > 0 && len(s.UnsupportedBy(FlowModel)) > 0 {
 		return s.Unsupported
 	}
 	return common
 }
 
-// Begins is what the clock shows when the run begins, as the first trace with times of a
-// clock tells; "" if none has them.
-func (s *Spec) Begins() string {
+// StartClockTime returns the wall-clock time at which the run starts, taken from the first trace
+// with timestamps. It returns "" if no trace has timestamps.
+func (s *Spec) StartClockTime() string {
 	for i := range s.Producers {
-		if begins := s.Producers[i].Rate.Begins; begins != "" {
-			return begins
+		if start := s.Producers[i].Rate.StartClockTime; start != "" {
+			return start
 		}
 	}
 	return ""
 }
 
-// Doubts are the warnings that the files may mean something else than what is simulated, for the first lines of
-// whatever is said of the scenario.
-func (s *Spec) Doubts() []string {
+// AmbiguityWarnings returns the warnings that the input files may mean something other than what is
+// simulated. Reports show them first.
+func (s *Spec) AmbiguityWarnings() []string {
 	var all []string
 	for i := range s.Warnings {
 		if s.Warnings[i].Doubt {
@@ -137,22 +139,22 @@ func (s *Spec) Doubts() []string {
 	return all
 }
 
-// yearRuns is how many runs of years are drawn at least: they cost next to nothing, and tell a bad year
-// from a usual one.
-const yearRuns = 200
+// minYearlyReplications is the minimum number of replications of the yearly model. They are very
+// cheap, and many are needed to distinguish a bad year from a typical one.
+const minYearlyReplications = 200
 
-// OverYears is the scenario over so many years of 8,760 hours: its load goes on as it is, and what
-// fails is what fails at random, by its file or else by the usual fleet of its machines. Faults that have
-// a time are left out, with a warning.
+// OverYears returns the scenario extended to n years of 8,760 hours with unchanged load. It keeps
+// the scenario's random faults, or adds the default fleet for its hardware if there are none.
+// Faults with a fixed time are dropped with a warning.
 func (s *Spec) OverYears(n int) *Spec {
-	long := *s
-	long.Duration = time.Duration(n) * 8760 * time.Hour
-	long.Replications = max(s.Replications, yearRuns)
-	long.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
-	long.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool { return strings.HasSuffix(p.Message, YearsHint) })
-	if left := len(s.Faults) - len(long.Faults); left > 0 {
-		long.Warnings = append(long.Warnings, Problem{Message: quantity.FormatCount(left, "fault") + " with a time left out: years are made of what comes at random"})
+	yearly := *s
+	yearly.Duration = time.Duration(n) * 8760 * time.Hour
+	yearly.Replications = max(s.Replications, minYearlyReplications)
+	yearly.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
+	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool { return strings.HasSuffix(p.Message, YearsHint) })
+	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
+		yearly.Warnings = append(yearly.Warnings, Problem{Message: quantity.FormatCount(dropped, "fault") + " with a time left out: years are made of what comes at random"})
 	}
-	long.SHA256 = long.ComputeHash()
-	return long.WithFleet()
+	yearly.SHA256 = yearly.ComputeHash()
+	return yearly.WithDefaultFleet()
 }

@@ -2,99 +2,100 @@ package scenario
 
 import "slices"
 
-// A Tenant is topics with all who write and read them or share a quota with those, and nothing that anybody else uses:
-// what could have a cluster of its own.
+// A Tenant is a set of topics together with all clients that use them or share a quota with those
+// clients. It shares no topic or quota with other tenants, so it could run on a cluster of its own.
 type Tenant struct {
-	Name                      string // of its first topic
+	Name                      string // name of the tenant's first topic
 	Topics, Producers, Groups []int
 }
 
-// Tenants are those of a scenario that write something, in the order of their topics.
+// Tenants returns the scenario's tenants that have at least one producer, in topic order.
 func (s *Spec) Tenants() []Tenant {
-	joined := make([]int, len(s.Topics)) // by topic: an earlier one of its tenant, or itself
-	for t := range joined {
-		joined[t] = t
+	parent := make([]int, len(s.Topics)) // union-find forest: each topic points to itself or an earlier topic of its tenant
+	for t := range parent {
+		parent[t] = t
 	}
-	first := func(t int) int {
-		for joined[t] != t {
-			t = joined[t]
+	root := func(t int) int {
+		for parent[t] != t {
+			t = parent[t]
 		}
 		return t
 	}
-	ofUser := map[string]int{}
-	join := func(topics []int, q *Quota) {
-		if known, has := ofUser[q.Of]; has && q.Of != "" {
+	topicByQuotaOwner := map[string]int{}
+	union := func(topics []int, q *Quota) {
+		if known, has := topicByQuotaOwner[q.Of]; has && q.Of != "" {
 			topics = append(slices.Clip(topics), known)
 		}
 		for _, t := range topics {
-			a, b := first(topics[0]), first(t)
-			joined[max(a, b)] = min(a, b)
+			a, b := root(topics[0]), root(t)
+			parent[max(a, b)] = min(a, b)
 		}
-		ofUser[q.Of] = topics[0]
+		topicByQuotaOwner[q.Of] = topics[0]
 	}
 	for i := range s.Producers {
-		join(s.Producers[i].Writes(), &s.Producers[i].Config.Quota)
+		union(s.Producers[i].TopicIndexes(), &s.Producers[i].Config.Quota)
 	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		if join(g.Topics, &g.Config.Quota); g.Forward != nil {
-			join([]int{g.Topics[0], *g.Forward}, &Quota{})
+		if union(g.Topics, &g.Config.Quota); g.Forward != nil {
+			union([]int{g.Topics[0], *g.Forward}, &Quota{})
 		}
 	}
 	all := make([]Tenant, len(s.Topics))
 	for t := range s.Topics {
-		all[first(t)].Topics, all[t].Name = append(all[first(t)].Topics, t), s.Topics[t].Name
+		all[root(t)].Topics, all[t].Name = append(all[root(t)].Topics, t), s.Topics[t].Name
 	}
 	for i := range s.Producers {
-		x := &all[first(s.Producers[i].Topic)]
+		x := &all[root(s.Producers[i].Topic)]
 		x.Producers = append(x.Producers, i)
 	}
 	for i := range s.Groups {
-		x := &all[first(s.Groups[i].Topics[0])]
+		x := &all[root(s.Groups[i].Topics[0])]
 		x.Groups = append(x.Groups, i)
 	}
 	return slices.DeleteFunc(all, func(t Tenant) bool { return len(t.Producers) == 0 })
 }
 
-// HasQuotas reports whether a client has one.
+// HasQuotas reports whether any client has a quota.
 func (s *Spec) HasQuotas() bool { return s.WithoutQuotas().SHA256 != s.SHA256 }
 
-// WithoutQuotas is the scenario in which brokers hold nobody back.
+// WithoutQuotas returns a copy of the scenario with all client quotas removed.
 func (s *Spec) WithoutQuotas() *Spec {
-	free := *s
-	free.Producers, free.Groups = slices.Clone(s.Producers), slices.Clone(s.Groups)
+	result := *s
+	result.Producers, result.Groups = slices.Clone(s.Producers), slices.Clone(s.Groups)
 	unlimited := func(p *Producer) *Producer {
 		if p == nil {
 			return nil
 		}
-		own := *p
-		own.Config.Quota = Quota{}
-		return &own
+		clone := *p
+		clone.Config.Quota = Quota{}
+		return &clone
 	}
-	for i := range free.Producers {
-		free.Producers[i].Config.Quota = Quota{}
+	for i := range result.Producers {
+		result.Producers[i].Config.Quota = Quota{}
 	}
-	for i := range free.Groups {
-		g := &free.Groups[i]
+	for i := range result.Groups {
+		g := &result.Groups[i]
 		g.Config.Quota, g.Writer = Quota{}, unlimited(g.Writer)
 		if g.Processing.Failing != nil {
-			own := *g.Processing.Failing
-			own.Writer, g.Processing.Failing = unlimited(own.Writer), &own
+			clone := *g.Processing.Failing
+			clone.Writer, g.Processing.Failing = unlimited(clone.Writer), &clone
 		}
 	}
-	free.SHA256 = free.ComputeHash()
-	return &free
+	result.SHA256 = result.ComputeHash()
+	return &result
 }
 
-// Alone is the scenario without quotas in which only one tenant writes. The others' topics stay empty and their groups
-// idle, so that all names, faults and random numbers are what they were.
-func (s *Spec) Alone(t *Tenant) *Spec {
-	alone := s.WithoutQuotas()
-	for i := range alone.Producers {
+// WithOnlyTenant returns a copy of the scenario without quotas in which only the given tenant
+// produces records. The other tenants keep their empty topics and idle groups, so that all names,
+// faults and random numbers are unchanged.
+func (s *Spec) WithOnlyTenant(t *Tenant) *Spec {
+	isolated := s.WithoutQuotas()
+	for i := range isolated.Producers {
 		if !slices.Contains(t.Producers, i) {
-			alone.Producers[i].Rate = Curve{Shape: ConstantRate, Weekend: 1}
+			isolated.Producers[i].Rate = RateCurve{Shape: ConstantRate, Weekend: 1}
 		}
 	}
-	alone.SHA256 = alone.ComputeHash()
-	return alone
+	isolated.SHA256 = isolated.ComputeHash()
+	return isolated
 }

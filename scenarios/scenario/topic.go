@@ -10,20 +10,21 @@ import (
 // A Topic is one topic of one cluster.
 type Topic struct {
 	Name              string
-	Cluster           int // index in Spec.Clusters
+	Cluster           int // index into Spec.Clusters
 	Partitions        int
 	ReplicationFactor int
-	Assignment        [][]int // broker ids by partition, first preferred; nil = Kafka's own placement
+	Assignment        [][]int // broker IDs per partition, preferred leader first; nil means Kafka's placement
 	Config            TopicConfig
 	Settings          []Setting `json:",omitempty"` // Config as written, for real brokers; not part of the hash
-	Others            []Setting `json:"-"`          // as of a cluster
+	OtherSettings     []Setting `json:"-"`          // settings that were converted to scenario keys or that the models ignore
 }
 
-// EffectiveMinISR is how many replicas of so many must be in sync for acks=all: min.insync.replicas,
-// and never more than there are (core/.../cluster/Partition.scala, effectiveMinIsr; KAFKA-15583).
+// EffectiveMinISR returns how many replicas must be in sync for acks=all: min.insync.replicas,
+// capped at the number of replicas (effectiveMinIsr in core/.../cluster/Partition.scala;
+// KAFKA-15583).
 func EffectiveMinISR(minISR, replicas int) int { return min(minISR, replicas) }
 
-// EffectiveMinISR is that of the topic.
+// EffectiveMinISR returns the topic's min.insync.replicas, capped at its replication factor.
 func (t *Topic) EffectiveMinISR() int {
 	return EffectiveMinISR(t.Config.MinInsyncReplicas, t.ReplicationFactor)
 }
@@ -34,7 +35,8 @@ func (t *Topic) LacksSpareReplica() bool {
 	return t != nil && t.ReplicationFactor > 1 && t.EffectiveMinISR() == t.ReplicationFactor
 }
 
-// PartitionInflow is the bytes a second that each partition of a topic gets from a time until the load ends, on average.
+// PartitionInflow returns, for each topic, the mean bytes per second written to one partition
+// between from and the end of the load.
 func (s *Spec) PartitionInflow(from time.Duration) []float64 {
 	bytes := make([]float64, len(s.Topics))
 	var add func(topic int, rate float64, depth int)
@@ -48,73 +50,78 @@ func (s *Spec) PartitionInflow(from time.Duration) []float64 {
 	}
 	for i := range s.Producers {
 		if p := &s.Producers[i]; p.Arrivals != AfterAck {
-			for _, t := range p.Writes() {
-				add(t, p.Rate.mean(from, s.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio/float64(len(p.Writes())), 0)
+			for _, t := range p.TopicIndexes() {
+				add(t, p.Rate.meanRate(from, s.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio/float64(len(p.TopicIndexes())), 0)
 			}
 		}
 	}
 	return bytes
 }
 
-// Keeps is about how many bytes a partition of a topic holds that has got a rate for so long. Brokers delete whole segments,
-// at intervals: beyond says how much of a segment and an interval it has more than its retention, 1 at most.
-func (s *Spec) Keeps(topic int, rate float64, since time.Duration, beyond float64) float64 {
+// RetainedBytes estimates the size of one of a topic's partitions after it has received rate bytes
+// per second for the elapsed time. Brokers delete only whole segments at periodic checks, so a log
+// can exceed its retention by up to one segment plus one check interval. overshoot is the fraction
+// of that excess to include, at most 1.
+func (s *Spec) RetainedBytes(topic int, rate float64, elapsed time.Duration, overshoot float64) float64 {
 	c := &s.Topics[topic].Config
-	more := min(float64(c.SegmentBytes), rate*c.SegmentTime.Seconds()) + rate*s.Clusters[s.Topics[topic].Cluster].Config.RetentionCheckInterval.Seconds()
-	return min(rate*since.Seconds(), min(rate*c.RetentionTime.Seconds(), float64(c.RetentionBytes))+beyond*more)
+	maxExcess := min(float64(c.SegmentBytes), rate*c.SegmentTime.Seconds()) + rate*s.Clusters[s.Topics[topic].Cluster].Config.RetentionCheckInterval.Seconds()
+	return min(rate*elapsed.Seconds(), min(rate*c.RetentionTime.Seconds(), float64(c.RetentionBytes))+overshoot*maxExcess)
 }
 
-// DisksHaveSize reports whether some broker's disk can be full.
-func (s *Spec) DisksHaveSize() bool {
+// HasDiskCapacityLimit reports whether any broker's disk has a known size and can therefore fill
+// up.
+func (s *Spec) HasDiskCapacityLimit() bool {
 	return slices.ContainsFunc(s.Clusters, func(c Cluster) bool {
 		return slices.ContainsFunc(c.Brokers, func(b Broker) bool { return b.Hardware != nil && b.Hardware.Disk > 0 })
 	})
 }
 
-// Refuses says whether a topic takes a record of a producer not even alone in a batch.
-func (t *Topic) Refuses(p *Producer, record unit.Bytes) bool {
-	size := min(p.SingleRecordBatchSize(record), int64(p.Config.MaxRequestSize)) // its client refuses larger ones
+// RejectsRecord reports whether a producer's record exceeds the topic's max.message.bytes even in a
+// batch of its own.
+func (t *Topic) RejectsRecord(p *Producer, record unit.Bytes) bool {
+	size := min(p.SingleRecordBatchSize(record), int64(p.Config.MaxRequestSize)) // the client itself rejects larger batches
 	return size > int64(t.Config.MaxMessageBytes)
 }
 
-// Written says of each topic whether records may come to it: from a producer, which also writes
-// to its standby and goes where its cluster is evacuated to, or from a group that copies into it
-// what it reads. offers says which producers have any records, by index.
-func (s *Spec) Written(offers func(producer int) bool) []bool {
+// WrittenTopics reports for each topic whether it can receive records. Records come from producers,
+// which also write to their standby and evacuation topics, and from groups that forward what they
+// consume. hasRecords reports whether the producer with the given index sends any records.
+func (s *Spec) WrittenTopics(hasRecords func(producer int) bool) []bool {
 	written := make([]bool, len(s.Topics))
 	for i := range s.Producers {
-		if p := &s.Producers[i]; offers(i) {
-			for _, t := range p.Writes() {
+		if p := &s.Producers[i]; hasRecords(i) {
+			for _, t := range p.TopicIndexes() {
 				written[t] = true
-				s.writeRefuges(p, t, written)
+				s.markEvacuationTopics(p, t, written)
 			}
 			if p.Standby != nil {
 				written[p.Standby.Topic] = true
 			}
 		}
 	}
-	for s.forwards(written) { // a group may forward what another one has forwarded
+	for s.markForwardedTopics(written) { // repeat, because a group may forward records that another group forwarded
 	}
 	return written
 }
 
-// forwards notes the topics into which groups copy what is written, and reports whether there
-// are new ones.
-func (s *Spec) forwards(written []bool) (more bool) {
+// markForwardedTopics marks the topics to which groups forward records from already marked topics.
+// It reports whether it marked any new topic.
+func (s *Spec) markForwardedTopics(written []bool) (changed bool) {
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		if g.Forward != nil && !written[*g.Forward] && slices.ContainsFunc(g.Topics, func(t int) bool { return written[t] }) {
-			written[*g.Forward], more = true, true
+			written[*g.Forward], changed = true, true
 		}
 	}
-	return more
+	return changed
 }
 
-// writeRefuges notes where a topic's records go during evacuations.
-func (s *Spec) writeRefuges(p *Producer, topic int, written []bool) {
+// markEvacuationTopics marks the topics that receive a producer's records for a topic during
+// evacuations.
+func (s *Spec) markEvacuationTopics(p *Producer, topic int, written []bool) {
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Kind == Evacuation && f.Target.Cluster == s.Topics[topic].Cluster {
-			if to := s.Refuge(p, topic, f.To); to >= 0 {
+			if to := s.EvacuationTopic(p, topic, f.To); to >= 0 {
 				written[to] = true
 			}
 		}

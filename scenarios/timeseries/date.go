@@ -9,68 +9,71 @@ import (
 	"time"
 )
 
-// forms are those of a time of day and of a date, each perhaps with the other behind it.
-type forms struct{ time, dotted, date, named, ranged, full *regexp.Regexp }
+// timeFormats holds the regular expressions for times of day and for dates, which may be followed
+// by a time.
+type timeFormats struct{ timeOfDay, dottedTime, date, monthNameDate, timeRange, wholeHour *regexp.Regexp }
 
-func newForms() forms {
+func newTimeFormats() timeFormats {
 	const (
-		seconds = `(\d\d)(?:[.,](\d{1,9}))?`
-		end     = `\s*([ap])?\.?\s*(?:m\.?)?\s*(z|[a-z]{3,5})? ?([+-]\d\d(?::?\d\d)?)?(?: *\([^)]*\))?$`
-		behind  = `(?:(?:T|,? +(?:@ |\pL{1,3} )?)(.*))?$`
+		seconds    = `(\d\d)(?:[.,](\d{1,9}))?`
+		end        = `\s*([ap])?\.?\s*(?:m\.?)?\s*(z|[a-z]{3,5})? ?([+-]\d\d(?::?\d\d)?)?(?: *\([^)]*\))?$`
+		timeSuffix = `(?:(?:T|,? +(?:@ |\pL{1,3} )?)(.*))?$`
 	)
-	return forms{
-		// 14:30, 2:30:15.250 PM, 14:30:00+01:00, 14:30 Uhr, 14h30
-		time: regexp.MustCompile(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + seconds + `)?` + end),
-		// 14.30.15, as Italian spreadsheets have it behind a date
-		dotted: regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + seconds + `)?` + end),
-		// 2026-03-31, 31.03.2026, 3/31/26, 31 Mar 2026
-		date: regexp.MustCompile(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + behind),
-		// Mar 31, 2026
-		named:  regexp.MustCompile(`^(\pL{3,10})\.? (\d{1,2}),? (\d{4})` + behind),
-		ranged: regexp.MustCompile(`^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$`),
-		full:   regexp.MustCompile(`(?i)^(\d\d?) ?([ap]\.?m\.?|uhr)$`),
+	return timeFormats{
+		// Matches 14:30, 2:30:15.250 PM, 14:30:00+01:00, 14:30 Uhr and 14h30.
+		timeOfDay: regexp.MustCompile(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + seconds + `)?` + end),
+		// Matches 14.30.15, which Italian spreadsheets write after a date.
+		dottedTime: regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + seconds + `)?` + end),
+		// Matches 2026-03-31, 31.03.2026, 3/31/26 and 31 Mar 2026.
+		date: regexp.MustCompile(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + timeSuffix),
+		// Matches Mar 31, 2026.
+		monthNameDate: regexp.MustCompile(`^(\pL{3,10})\.? (\d{1,2}),? (\d{4})` + timeSuffix),
+		timeRange:     regexp.MustCompile(`^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$`),
+		wholeHour:     regexp.MustCompile(`(?i)^(\d\d?) ?([ap]\.?m\.?|uhr)$`),
 	}
 }
 
-// An instant is what a cell says.
-type instant struct {
-	at    time.Duration // since 1970 where it has a date, else since midnight
-	shows Moment        // wherever the clock hangs
-	dated bool
-	open  bool // its form does not say whether the day or the month stands first
+// A timestamp is the parsed value of a cell in the time column.
+type timestamp struct {
+	at          time.Duration // since 1970 if there is a date, otherwise since midnight
+	wallClock   ClockTime     // local date and time, as written
+	hasDate     bool
+	isAmbiguous bool // the format leaves the order of day and month open
 }
 
-// isTime says whether a cell is a date or a time of day.
-func (f *forms) isTime(cell string) bool {
-	return clockOf(f.time, cell) != nil || f.dateOf(cell) != nil
+// isTime reports whether a cell is a date or a time of day.
+func (f *timeFormats) isTime(cell string) bool {
+	return splitTimeOfDay(f.timeOfDay, cell) != nil || f.splitDate(cell) != nil
 }
 
-// clockOf cuts a time of day into its parts; nil if it is none, as 1 h 30 min.
-func clockOf(form *regexp.Regexp, cell string) []string {
-	parts := form.FindStringSubmatch(cell)
+// splitTimeOfDay splits a time of day into its components. It returns nil for anything else, such
+// as the duration 1 h 30 min.
+func splitTimeOfDay(pattern *regexp.Regexp, cell string) []string {
+	parts := pattern.FindStringSubmatch(cell)
 	if parts != nil {
-		if _, is := timeUnit(strings.ToLower(parts[6])); is {
+		if _, ok := parseTimeUnit(strings.ToLower(parts[6])); ok {
 			return nil
 		}
 	}
 	return parts
 }
 
-// plainClock is where a range begins (14:00-15:00), and the full hour of 2 PM and 14 Uhr.
-func (f *forms) plainClock(cell string) string {
-	if parts := f.ranged.FindStringSubmatch(cell); parts != nil {
+// normalizeTimeOfDay replaces a range (14:00-15:00) with its start, and adds the minutes to a whole
+// hour (2 PM, 14 Uhr).
+func (f *timeFormats) normalizeTimeOfDay(cell string) string {
+	if parts := f.timeRange.FindStringSubmatch(cell); parts != nil {
 		return parts[1]
 	}
-	return f.full.ReplaceAllString(cell, "$1:00 $2")
+	return f.wholeHour.ReplaceAllString(cell, "$1:00 $2")
 }
 
-// dateOf cuts a cell into what stands before the month, the sign between them, the month, what
-// stands behind it, and the time of day; nil if it has no date.
-func (f *forms) dateOf(cell string) []string {
-	if weekday, rest, is := strings.Cut(cell, " "); is && !isDigit(cell[0]) && monthOf(weekday) == 0 {
-		cell = strings.TrimSpace(rest) // Tue, 31 Mar 2026
+// splitDate splits a cell into the first date field, the separator, the second and third date
+// fields, and the time of day. It returns nil if the cell has no date.
+func (f *timeFormats) splitDate(cell string) []string {
+	if weekday, rest, ok := strings.Cut(cell, " "); ok && !isDigit(cell[0]) && parseMonth(weekday) == 0 {
+		cell = strings.TrimSpace(rest) // drop the weekday of "Tue, 31 Mar 2026"
 	}
-	if parts := f.named.FindStringSubmatch(cell); parts != nil {
+	if parts := f.monthNameDate.FindStringSubmatch(cell); parts != nil {
 		return []string{parts[2], " ", parts[1], parts[3], parts[4]}
 	}
 	if parts := f.date.FindStringSubmatch(cell); parts != nil {
@@ -79,30 +82,30 @@ func (f *forms) dateOf(cell string) []string {
 	return nil
 }
 
-// instant reads a cell. Where its form does not say whether the day or the month stands
-// first, dayFirst does.
-func (f *forms) instant(cell string, dayFirst bool) (i instant, err error) {
-	date, clock := f.dateOf(cell), cell
-	form := f.time
+// parseTimestamp parses a date, a time of day or both. If the order of day and month is ambiguous,
+// dayFirst decides it.
+func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, err error) {
+	date, clock := f.splitDate(cell), cell
+	pattern := f.timeOfDay
 	if date != nil {
-		if i.at, err = sinceEpoch(date[0], date[2], date[3], dayFirst || date[1] == "."); err != nil {
-			return i, err
+		if ts.at, err = parseDate(date[0], date[2], date[3], dayFirst || date[1] == "."); err != nil {
+			return ts, err
 		}
-		i.shows.Date, i.dated, i.open = i.at, true, len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
+		ts.wallClock.Date, ts.hasDate, ts.isAmbiguous = ts.at, true, len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
 		if clock = date[4]; clock == "" {
-			return i, nil
+			return ts, nil
 		}
-		if f.dotted.MatchString(clock) {
-			form = f.dotted
+		if f.dottedTime.MatchString(clock) {
+			pattern = f.dottedTime
 		}
 	}
-	parts := clockOf(form, clock)
+	parts := splitTimeOfDay(pattern, clock)
 	if parts == nil {
-		return i, errors.New("is not a time; write it as in 14:30 or 2026-03-31 14:30")
+		return ts, errors.New("is not a time; write it as in 14:30 or 2026-03-31 14:30")
 	}
-	hour, minute, second := number(parts[1]), number(parts[2]), number(parts[3])
+	hour, minute, second := parseDigits(parts[1]), parseDigits(parts[2]), parseDigits(parts[3])
 	if minute > 59 || second > 60 || date != nil && hour > 24 || parts[5] != "" && (hour < 1 || hour > 12) {
-		return i, errors.New("is on no clock; write it as in 14:30")
+		return ts, errors.New("is on no clock; write it as in 14:30")
 	}
 	switch strings.ToLower(parts[5]) {
 	case "a":
@@ -110,17 +113,17 @@ func (f *forms) instant(cell string, dayFirst bool) (i instant, err error) {
 	case "p":
 		hour = hour%12 + 12
 	}
-	i.shows.OfDay = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute + time.Duration(second)*time.Second +
-		time.Duration(number((parts[4] + "000000000")[:9]))
-	i.shows.Zoned = parts[7] != "" || slices.Contains([]string{"z", "utc", "gmt"}, strings.ToLower(parts[6]))
-	i.shows.Ahead = ahead(parts[7])
-	i.at += i.shows.OfDay - i.shows.Ahead
-	return i, nil
+	ts.wallClock.TimeOfDay = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute + time.Duration(second)*time.Second +
+		time.Duration(parseDigits((parts[4] + "000000000")[:9]))
+	ts.wallClock.HasZone = parts[7] != "" || slices.Contains([]string{"z", "utc", "gmt"}, strings.ToLower(parts[6]))
+	ts.wallClock.UTCOffset = parseUTCOffset(parts[7])
+	ts.at += ts.wallClock.TimeOfDay - ts.wallClock.UTCOffset
+	return ts, nil
 }
 
-// sinceEpoch is a date since 1970. It has its year first or last; where that is last and
-// the month a number, dayFirst says which of the others is the day.
-func sinceEpoch(first, second, third string, dayFirst bool) (time.Duration, error) {
+// parseDate returns a date as the time since 1970. The year is the first or the last field. If it
+// is last and the month is numeric, dayFirst selects whether the day precedes the month.
+func parseDate(first, second, third string, dayFirst bool) (time.Duration, error) {
 	year, month, day := first, second, third
 	switch {
 	case len(first) > 2:
@@ -129,7 +132,7 @@ func sinceEpoch(first, second, third string, dayFirst bool) (time.Duration, erro
 	default:
 		year, month, day = third, first, second
 	}
-	y, m, d := number(year), monthOf(month), number(day)
+	y, m, d := parseDigits(year), parseMonth(month), parseDigits(day)
 	if len(year) <= 2 {
 		y += 2000
 	}
@@ -140,12 +143,13 @@ func sinceEpoch(first, second, third string, dayFirst bool) (time.Duration, erro
 	return time.Duration(date.Unix()) * time.Second, nil
 }
 
-// monthOf is a month by its number or its name, in the languages of timeUnit; 0 if it is none.
-func monthOf(text string) time.Month {
+// parseMonth parses a month number or a month name in the languages that parseTimeUnit supports. It
+// returns 0 if the text is neither.
+func parseMonth(text string) time.Month {
 	if isDigit(text[0]) {
-		return time.Month(number(text))
+		return time.Month(parseDigits(text))
 	}
-	name := unaccented(text)
+	name := foldCaseAndAccents(text)
 	if strings.HasPrefix(name, "juil") {
 		return time.July
 	}
@@ -162,14 +166,14 @@ func monthOf(text string) time.Month {
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
-// ahead is how far a zone's clocks are ahead of UTC's: +01:00 is an hour.
-func ahead(zone string) time.Duration {
+// parseUTCOffset returns the offset of a time zone from UTC, such as one hour for +01:00.
+func parseUTCOffset(zone string) time.Duration {
 	if zone == "" {
 		return 0
 	}
-	d := time.Duration(number(zone[1:3])) * time.Hour
+	d := time.Duration(parseDigits(zone[1:3])) * time.Hour
 	if len(zone) > 3 {
-		d += time.Duration(number(zone[len(zone)-2:])) * time.Minute
+		d += time.Duration(parseDigits(zone[len(zone)-2:])) * time.Minute
 	}
 	if zone[0] == '-' {
 		return -d
@@ -177,8 +181,8 @@ func ahead(zone string) time.Duration {
 	return d
 }
 
-// number is the value of a few digits, 0 for none.
-func number(digits string) int {
-	n, _ := strconv.Atoi(digits) // the form has let digits through
+// parseDigits returns the value of a short string of digits, or 0 if it is empty.
+func parseDigits(digits string) int {
+	n, _ := strconv.Atoi(digits) // the caller's pattern matched only digits
 	return n
 }

@@ -6,47 +6,47 @@ import (
 	"time"
 )
 
-// An Event is a time and what a file says beside it.
+// An Event is one row of an event file: a time and the cells next to it.
 type Event struct {
-	Line  int
-	Time  string        // as written
-	At    time.Duration // what has passed since the start, or since 1970 or midnight where a clock Shows it
-	Shows *Moment
-	Cells []string // the others
+	Line      int
+	Time      string        // as written in the file
+	At        time.Duration // elapsed time, or time since 1970 or midnight if WallClock is set
+	WallClock *ClockTime
+	Cells     []string // non-empty cells other than the time
 }
 
-// ReadEvents reads a CSV file like Read, whose rows may have any order, and times that come
-// more than once. Each line may have a separator of its own.
+// ReadEvents parses a CSV file as Read does, but allows rows in any order and repeated times. Each
+// line may use a different separator.
 func ReadEvents(source []byte) ([]Event, error) {
-	separator, text := separatorOf(Decode(source))
-	if separator == ' ' { // is in times and names
+	separator, text := detectSeparator(Decode(source))
+	if separator == ' ' { // spaces occur inside times and names
 		separator = ','
 	}
-	s, err := readSheet(evenly(text, separator), separator)
+	s, err := readSheet(normalizeSeparators(text, separator), separator)
 	if err != nil {
 		return nil, err
 	}
 	for _, heading := range s.headings {
-		if strings.ContainsAny(heading, "0123456789") { // it has lost a row
-			return nil, fmt.Errorf("%q stands where a time is needed, beside %q; write it as in 3 h", s.headings[s.clock], heading)
+		if strings.ContainsAny(heading, "0123456789") { // a data row was mistaken for the headings
+			return nil, fmt.Errorf("%q stands where a time is needed, beside %q; write it as in 3 h", s.headings[s.timeColumn], heading)
 		}
 	}
 	if len(s.rows) == 0 {
 		return nil, nil
 	}
-	s.joinTimes()
-	all, clock, err := s.instants()
+	s.joinDateAndTimeColumns()
+	times, isWallClock, err := s.parseTimes()
 	if err != nil {
 		return nil, err
 	}
-	events := make([]Event, len(all))
+	events := make([]Event, len(times))
 	for i, r := range s.rows {
-		events[i] = Event{Line: r.line, Time: r.cell(s.clock), At: all[i].at}
-		if clock {
-			events[i].Shows = &all[i].shows
+		events[i] = Event{Line: r.line, Time: r.cell(s.timeColumn), At: times[i].at}
+		if isWallClock {
+			events[i].WallClock = &times[i].wallClock
 		}
 		for column, cell := range r.cells {
-			if column != s.clock && cell != "" {
+			if column != s.timeColumn && cell != "" {
 				events[i].Cells = append(events[i].Cells, cell)
 			}
 		}
@@ -54,13 +54,14 @@ func ReadEvents(source []byte) ([]Event, error) {
 	return events, nil
 }
 
-// evenly gives the lines that lack a text's separator that one for their own.
-func evenly(text string, separator rune) string {
+// normalizeSeparators replaces the first tab, semicolon or comma with separator in every line that
+// does not contain separator.
+func normalizeSeparators(text string, separator rune) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		if !strings.ContainsRune(line, separator) && !strings.HasPrefix(line, "#") {
-			if own := strings.IndexAny(line, "\t;,"); own >= 0 {
-				lines[i] = line[:own] + string(separator) + line[own+1:]
+			if pos := strings.IndexAny(line, "\t;,"); pos >= 0 {
+				lines[i] = line[:pos] + string(separator) + line[pos+1:]
 			}
 		}
 	}

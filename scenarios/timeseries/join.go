@@ -6,59 +6,61 @@ import (
 	"time"
 )
 
-// joinTimes puts dates together with the times of day, or the hours, in another column.
-func (s *sheet) joinTimes() {
+// joinDateAndTimeColumns merges a column of dates with a separate column of times of day or hours.
+func (s *sheet) joinDateAndTimeColumns() {
 	for other, heading := range s.headings {
-		if other == s.clock || heading != "" && !namesTimes(unaccented(heading)) && unitOfTimes(heading) == 0 {
+		if other == s.timeColumn || heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0 {
 			continue
 		}
-		date, clock := s.clock, other
-		if s.hasClocks(date) {
-			date, clock = clock, date
+		dateColumn, timeColumn := s.timeColumn, other
+		if s.hasTimesOfDay(dateColumn) {
+			dateColumn, timeColumn = timeColumn, dateColumn
 		}
-		if hours := s.counts(clock, time.Hour); s.hasDates(date) && (hours || s.hasClocks(clock)) {
-			s.join(date, clock, hours)
+		if isHourColumn := s.holdsTimeUnit(timeColumn, time.Hour); s.hasOnlyDates(dateColumn) && (isHourColumn || s.hasTimesOfDay(timeColumn)) {
+			s.joinColumns(dateColumn, timeColumn, isHourColumn)
 			return
 		}
 	}
 }
 
-// join writes dates and times into the column of the times, and empties the other.
-func (s *sheet) join(date, clock int, hours bool) {
-	minutes := -1
+// joinColumns writes the combined date and time into the sheet's time column and clears the other
+// column.
+func (s *sheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
+	minuteColumn := -1
 	for i := range s.headings {
-		if hours && s.counts(i, time.Minute) {
-			minutes = i
+		if isHourColumn && s.holdsTimeUnit(i, time.Minute) {
+			minuteColumn = i
 		}
 	}
 	for _, r := range s.rows {
-		day, ofDay := r.cell(date), r.cell(clock)
-		if day == "" || ofDay == "" {
+		day, timeOfDay := r.cell(dateColumn), r.cell(timeColumn)
+		if day == "" || timeOfDay == "" {
 			continue
 		}
-		if hours {
-			ofDay += ":" + twoDigits(r, minutes)
+		if isHourColumn {
+			timeOfDay += ":" + twoDigits(r, minuteColumn)
 		}
-		r.cells[date], r.cells[clock] = "", ""
-		r.cells[s.clock] = day + " " + ofDay
+		r.cells[dateColumn], r.cells[timeColumn] = "", ""
+		r.cells[s.timeColumn] = day + " " + timeOfDay
 	}
 }
 
-// hasClocks says whether a column has times of day.
-func (s *sheet) hasClocks(column int) bool {
-	return clockOf(s.forms.time, s.firstOf(column)) != nil
+// hasTimesOfDay reports whether a column holds times of day.
+func (s *sheet) hasTimesOfDay(column int) bool {
+	return splitTimeOfDay(s.formats.timeOfDay, s.firstValue(column)) != nil
 }
 
-// hasDates says whether a column has dates alone.
-func (s *sheet) hasDates(column int) bool {
-	return s.forms.dateOf(s.firstOf(column)) != nil &&
+// hasOnlyDates reports whether a column holds dates without times.
+func (s *sheet) hasOnlyDates(column int) bool {
+	return s.formats.splitDate(s.firstValue(column)) != nil &&
 		!slices.ContainsFunc(s.rows, func(r row) bool { return strings.Contains(r.cell(column), ":") })
 }
 
-// counts says whether a column has plain numbers of a unit of time, and no rate.
-func (s *sheet) counts(column int, unit time.Duration) bool {
-	m := Meant(s.headings[column])
-	return unitOfTimes(s.headings[column]) == unit && m.Of == Unnamed && m.Per == 0 && strings.Trim(s.firstOf(column), "0123456789") == ""
+// holdsTimeUnit reports whether a column holds plain integers in the given time unit, rather than a
+// rate.
+func (s *sheet) holdsTimeUnit(column int, unit time.Duration) bool {
+	m := ParseHeading(s.headings[column])
+	return headingTimeUnit(s.headings[column]) == unit && m.Subject == UnknownSubject && m.RatePeriod == 0 && strings.Trim(s.firstValue(column), "0123456789") == ""
 }
 
 func twoDigits(r row, column int) string {

@@ -9,30 +9,31 @@ import (
 	"unicode"
 )
 
-// decimalOf is what stands before the fraction of the numbers in the columns that are read, as
-// one of them tells; 0 if none does. Then others may tell by a fraction; else it is a point
-// where commas separate columns. Groups of digits in others tell last, as they may be addresses.
-func decimalOf(read, others []column, separator rune) (byte, error) {
-	if separator == 0 { // of an answer
+// detectDecimalSeparator returns the decimal separator of the selected columns, or 0 if it cannot
+// be determined. If no selected cell reveals it, fractions in the other columns decide. Failing
+// that, it is a point in comma-separated files. Digit groups in the other columns are the last
+// resort, because they may be IP addresses.
+func detectDecimalSeparator(selected, others []column, separator rune) (byte, error) {
+	if separator == 0 { // a Prometheus response
 		return '.', nil
 	}
 	var found byte
-	for i := range read {
-		for k, cell := range read[i].cells {
-			sign, _ := fractionSign(cell)
-			if sign == 0 || sign == found {
+	for i := range selected {
+		for k, cell := range selected[i].cells {
+			sep, _ := decimalSeparatorOf(cell)
+			if sep == 0 || sep == found {
 				continue
 			}
 			if found != 0 {
-				return 0, fmt.Errorf("%s: %q has another sign before its fraction than a number above it; write all in one way, best without separators of thousands", "line "+strconv.Itoa(read[i].lines[k]), cell)
+				return 0, fmt.Errorf("%s: %q has another sign before its fraction than a number above it; write all in one way, best without separators of thousands", "line "+strconv.Itoa(selected[i].lines[k]), cell)
 			}
-			found = sign
+			found = sep
 		}
 	}
 	if found != 0 {
 		return found, nil
 	}
-	fractions, groups := toldBy(others)
+	fractions, groups := inferDecimalSeparators(others)
 	switch {
 	case fractions != 0:
 		return fractions, nil
@@ -42,67 +43,68 @@ func decimalOf(read, others []column, separator rune) (byte, error) {
 	return groups, nil
 }
 
-// toldBy is the sign that the fractions of some columns have, and the one that their groups of
-// digits leave; 0 where they have none, or several.
-func toldBy(columns []column) (fraction, groups byte) {
-	signs := [2][]byte{}
+// inferDecimalSeparators returns the decimal separator used by fractions in the columns, and the
+// one implied by their thousands separators. Each is 0 if the evidence is missing or contradictory.
+func inferDecimalSeparators(columns []column) (fraction, groups byte) {
+	separators := [2][]byte{}
 	for i := range columns {
 		for _, cell := range columns[i].cells {
-			sign, grouped := fractionSign(cell)
+			sep, grouped := decimalSeparatorOf(cell)
 			kind := 0
 			if grouped {
 				kind = 1
 			}
-			if sign != 0 && !slices.Contains(signs[kind], sign) {
-				signs[kind] = append(signs[kind], sign)
+			if sep != 0 && !slices.Contains(separators[kind], sep) {
+				separators[kind] = append(separators[kind], sep)
 			}
 		}
 	}
-	if len(signs[0]) == 1 {
-		fraction = signs[0][0]
+	if len(separators[0]) == 1 {
+		fraction = separators[0][0]
 	}
-	if len(signs[1]) == 1 {
-		groups = signs[1][0]
+	if len(separators[1]) == 1 {
+		groups = separators[1][0]
 	}
 	return fraction, groups
 }
 
-// fractionSign is what stands before the fraction of a number; 0 where the cell is no number or
-// does not tell: 1,234 may be more than a thousand, or one and a bit. grouped says that it only
-// has digits in groups by the other sign.
-func fractionSign(cell string) (sign byte, grouped bool) {
+// decimalSeparatorOf returns the decimal separator of a number, or 0 if the cell is not a number or
+// is ambiguous, as 1,234 is. grouped is true if the separator is only implied by a thousands
+// separator.
+func decimalSeparatorOf(cell string) (sep byte, grouped bool) {
 	if !strings.ContainsAny(cell, ".,") {
 		return 0, false
 	}
-	digits, _ := leadingNumber(cell)
-	_, point := parseNumber(digits, '.')
-	_, comma := parseNumber(digits, ',')
+	digits, _ := cutLeadingNumber(cell)
+	_, validWithPoint := parseNumber(digits, '.')
+	_, validWithComma := parseNumber(digits, ',')
 	switch {
-	case point == comma || isAddress(digits):
+	case validWithPoint == validWithComma || isIPv4Address(digits):
 		return 0, false
-	case point:
-		sign = '.'
+	case validWithPoint:
+		sep = '.'
 	default:
-		sign = ','
+		sep = ','
 	}
-	return sign, !strings.Contains(digits, string(sign))
+	return sep, !strings.Contains(digits, string(sep))
 }
 
-// isAddress says whether digits in groups are an address such as 192.168.100.200.
-func isAddress(digits string) bool {
+// isIPv4Address reports whether grouped digits are an IP address such as 192.168.100.200.
+func isIPv4Address(digits string) bool {
 	parts := strings.Split(digits, ".")
-	return len(parts) == 4 && !slices.ContainsFunc(parts, func(part string) bool { return part == "" || number(part) > 255 })
+	return len(parts) == 4 && !slices.ContainsFunc(parts, func(part string) bool { return part == "" || parseDigits(part) > 255 })
 }
 
-// leadingNumber cuts a cell behind the number that it begins with; "" if it begins with none.
-func leadingNumber(cell string) (digits, unit string) {
-	end := 0 // behind the last digit
+// cutLeadingNumber splits a cell into its leading number and the rest. digits is "" if the cell
+// does not start with a number.
+func cutLeadingNumber(cell string) (digits, unit string) {
+	end := 0 // index after the last digit
 	for i, r := range cell {
 		if r >= '0' && r <= '9' {
 			end = i + 1
 			continue
 		}
-		if n := exponent(cell[i:]); end == i && n > 0 {
+		if n := exponentLength(cell[i:]); end == i && n > 0 {
 			end += n
 			break
 		}
@@ -113,8 +115,9 @@ func leadingNumber(cell string) (digits, unit string) {
 	return cell[:end], strings.TrimSpace(cell[end:])
 }
 
-// exponent is how long the exponent is that a text begins with, as in e+06; 0 if it does not.
-func exponent(text string) int {
+// exponentLength returns the length of the exponent, such as e+06, at the start of text, or 0 if
+// there is none.
+func exponentLength(text string) int {
 	if len(text) < 2 || text[0]|0x20 != 'e' {
 		return 0
 	}
@@ -126,19 +129,18 @@ func exponent(text string) int {
 	return len(text) - len(rest)
 }
 
-// hasNumber says whether a cell is a number, perhaps with a unit, and no date or name.
+// hasNumber reports whether a cell is a number with an optional unit, rather than a date or a name.
 func hasNumber(cell string) bool {
-	digits, unit := leadingNumber(cell)
-	if digits == "" || isAddress(digits) || strings.ContainsAny(unit, "0123456789:") || strings.HasPrefix(unit, "-") {
+	digits, unit := cutLeadingNumber(cell)
+	if digits == "" || isIPv4Address(digits) || strings.ContainsAny(unit, "0123456789:") || strings.HasPrefix(unit, "-") {
 		return false
 	}
-	_, point := parseNumber(digits, '.')
-	_, comma := parseNumber(digits, ',')
-	return point || comma
+	_, validWithPoint := parseNumber(digits, '.')
+	_, validWithComma := parseNumber(digits, ',')
+	return validWithPoint || validWithComma
 }
 
-// parseNumber reads a number with digits in groups or not; decimal stands before its
-// fraction.
+// parseNumber parses a number with the given decimal separator and optional thousands separators.
 func parseNumber(cell string, decimal byte) (value float64, ok bool) {
 	mantissa, exponent := strings.Replace(cell, "\u2212", "-", 1), ""
 	if i := strings.IndexAny(mantissa, "eE"); i >= 0 {
@@ -146,7 +148,7 @@ func parseNumber(cell string, decimal byte) (value float64, ok bool) {
 	}
 	digits := strings.TrimLeft(mantissa, "+-")
 	whole, fraction, _ := strings.Cut(digits, string(decimal))
-	whole, ok = ungroup(whole, '.'+','-decimal)
+	whole, ok = removeThousandsSeparators(whole, '.'+','-decimal)
 	if !ok || strings.Trim(fraction, "0123456789") != "" {
 		return 0, false
 	}
@@ -154,12 +156,13 @@ func parseNumber(cell string, decimal byte) (value float64, ok bool) {
 	return value, err == nil
 }
 
-// ungroup takes out what stands between groups of three digits: the sign that is given,
-// an apostrophe, or a space of any width. It says whether digits are left alone.
-func ungroup(digits string, sign byte) (plain string, ok bool) {
+// removeThousandsSeparators removes the separators between groups of three digits: sep, an
+// apostrophe or a space of any width. It reports whether the input consists of correctly grouped
+// digits.
+func removeThousandsSeparators(digits string, sep byte) (plain string, ok bool) {
 	groups := strings.FieldsFunc(digits, func(r rune) bool {
-		// \u0092 is the apostrophe of Windows' code pages, read as Latin-1.
-		return r == rune(sign) || strings.ContainsRune("'’\u0092 \u00a0\u2009\u202f", r)
+		// \u0092 is the apostrophe of the Windows code pages, decoded as Latin-1.
+		return r == rune(sep) || strings.ContainsRune("'’\u0092 \u00a0\u2009\u202f", r)
 	})
 	plain = strings.Join(groups, "")
 	if strings.Trim(plain, "0123456789") != "" {
@@ -169,16 +172,16 @@ func ungroup(digits string, sign byte) (plain string, ok bool) {
 		return plain, true
 	}
 	for i, group := range groups {
-		indian := sign == ',' && i < len(groups)-1 && len(group) == 2 // 12,34,567
-		if i == 0 && (len(group) > 3 || group[0] == '0') || i > 0 && len(group) != 3 && !indian {
+		isIndianGrouping := sep == ',' && i < len(groups)-1 && len(group) == 2 // as in 12,34,567
+		if i == 0 && (len(group) > 3 || group[0] == '0') || i > 0 && len(group) != 3 && !isIndianGrouping {
 			return "", false
 		}
 	}
 	return plain, len(groups) > 1
 }
 
-// missing says whether a cell stands for a value that nobody has.
-func missing(cell string) bool {
+// isMissingValue reports whether a cell is empty or a placeholder for a missing value.
+func isMissingValue(cell string) bool {
 	switch strings.ToLower(cell) {
 	case "", "-", "–", "—", "nan", "na", "null", "(null)", "\\n", "none", "n/a", "#n/a", "#nv", "#n/v", "#n/d", "undefined", "no data":
 		return true
@@ -186,13 +189,14 @@ func missing(cell string) bool {
 	return false
 }
 
-// numberIn reads digits; decimal is 0 where nothing tells what stands before a fraction.
-func numberIn(digits string, decimal byte) (float64, error) {
+// parseUnambiguousNumber parses a number. If decimal is 0, the decimal separator is unknown, and a
+// number whose value depends on it is an error.
+func parseUnambiguousNumber(digits string, decimal byte) (float64, error) {
 	if decimal == 0 {
 		decimal = '.'
 		other, _ := parseNumber(digits, ',')
 		if value, ok := parseNumber(digits, '.'); ok && value != other {
-			return 0, fmt.Errorf("may be %s or %s; write it without separators of thousands", plain(value), plain(other))
+			return 0, fmt.Errorf("may be %s or %s; write it without separators of thousands", formatFloat(value), formatFloat(other))
 		}
 	}
 	if value, ok := parseNumber(digits, decimal); ok {
@@ -201,79 +205,80 @@ func numberIn(digits string, decimal byte) (float64, error) {
 	return 0, errors.New("is not a number; write one such as 1234.5")
 }
 
-func plain(value float64) string { return strconv.FormatFloat(value, 'f', -1, 64) }
+func formatFloat(value float64) string { return strconv.FormatFloat(value, 'f', -1, 64) }
 
-// amount reads a number and its unit, as in 14.9K msg/s. What a cell does not say of its unit
-// its heading says.
-func amount(cell string, decimal byte, heading Meaning) (float64, Meaning, error) {
-	digits, unit := leadingNumber(cell)
-	value, err := numberIn(digits, decimal)
+// parseQuantity parses a number with an optional unit, such as 14.9K msg/s. Parts of the unit that
+// the cell omits are taken from the heading.
+func parseQuantity(cell string, decimal byte, heading HeadingInfo) (float64, HeadingInfo, error) {
+	digits, unit := cutLeadingNumber(cell)
+	value, err := parseUnambiguousNumber(digits, decimal)
 	if err != nil || unit == "" {
 		return value, heading, err
 	}
-	m, err := unitIn(unit)
+	info, err := parseUnitSuffix(unit)
 	if err != nil {
-		return 0, m, err
+		return 0, info, err
 	}
-	if m.Per == 0 {
-		m.Per = heading.Per
+	if info.RatePeriod == 0 {
+		info.RatePeriod = heading.RatePeriod
 	}
-	if m.Unit == Records && heading.Unit == Bytes && m.Of == Unnamed { // 14.9K below "bytes/s"
-		m.Unit, m.Factor = Bytes, m.Factor*heading.Factor
+	if info.Unit == Records && heading.Unit == Bytes && info.Subject == UnknownSubject { // for example 14.9K under the heading "bytes/s"
+		info.Unit, info.Factor = Bytes, info.Factor*heading.Factor
 	}
-	return value, m, nil
+	return value, info, nil
 }
 
-// unitIn is what a unit behind a number means. Grafana writes " Mil" and " Bil" for a million and
-// a billion, and msgs/m for messages a minute (its valueFormats, "short" and "Throughput").
-func unitIn(unit string) (Meaning, error) {
-	plain := unaccented(unit)
-	switch plain {
+// parseUnitSuffix interprets the unit that follows a number. Grafana writes " Mil" and " Bil" for
+// million and billion, and msgs/m for messages per minute (its valueFormats "short" and
+// "Throughput").
+func parseUnitSuffix(unit string) (HeadingInfo, error) {
+	normalized := foldCaseAndAccents(unit)
+	switch normalized {
 	case "mil":
-		return Meaning{Factor: 1e6}, nil
+		return HeadingInfo{Factor: 1e6}, nil
 	case "bil":
-		return Meaning{Factor: 1e9}, nil
+		return HeadingInfo{Factor: 1e9}, nil
 	case "tri":
-		return Meaning{Factor: 1e12}, nil
+		return HeadingInfo{Factor: 1e12}, nil
 	}
-	if d, is := timeUnit(plain); is {
-		return Meaning{Unit: Seconds, Factor: d.Seconds()}, nil
+	if d, ok := parseTimeUnit(normalized); ok {
+		return HeadingInfo{Unit: Seconds, Factor: d.Seconds()}, nil
 	}
-	if strings.HasSuffix(plain, "/m") {
+	if strings.HasSuffix(normalized, "/m") {
 		unit += "in"
 	}
-	m := Meant("(" + unit + ")")
-	if m.Err == nil && (m == Meaning{Factor: 1} || m.Of == Other || m.Doubt != "") {
-		m.Err = fmt.Errorf("has the unknown unit %q; write one such as records/min or MB/s", unit)
+	info := ParseHeading("(" + unit + ")")
+	if info.Err == nil && (info == HeadingInfo{Factor: 1} || info.Subject == OtherSubject || info.Warning != "") {
+		info.Err = fmt.Errorf("has the unknown unit %q; write one such as records/min or MB/s", unit)
 	}
-	return m, m.Err
+	return info, info.Err
 }
 
-// duration reads a time that has passed: a number of what its heading says, or an amount such as
-// 1 h 30 min, which is in seconds then.
-func duration(cell string, decimal byte) (value float64, amount bool, err error) {
+// parseElapsedTime parses either a plain number in the heading's unit, or a duration such as 1 h 30
+// min. For a duration, hasUnit is true and the value is in seconds.
+func parseElapsedTime(cell string, decimal byte) (value float64, hasUnit bool, err error) {
 	for rest := cell; rest != ""; {
-		digits, behind := leadingNumber(rest)
+		digits, suffix := cutLeadingNumber(rest)
 		if digits == "" {
 			return 0, false, errors.New("is not a time; write seconds, hh:mm, or a date and a time as in 2026-03-31 14:30")
 		}
-		one, err := numberIn(digits, decimal)
-		if err != nil || behind == "" && !amount {
-			return one, false, err
+		term, err := parseUnambiguousNumber(digits, decimal)
+		if err != nil || suffix == "" && !hasUnit {
+			return term, false, err
 		}
-		end := strings.IndexFunc(behind, func(r rune) bool { return !unicode.IsLetter(r) })
+		end := strings.IndexFunc(suffix, func(r rune) bool { return !unicode.IsLetter(r) })
 		if end < 0 {
-			end = len(behind)
+			end = len(suffix)
 		}
-		name := unaccented(behind[:end])
+		name := foldCaseAndAccents(suffix[:end])
 		if name == "m" {
 			name = "min"
 		}
-		unit, is := timeUnit(name)
-		if !is {
-			return 0, false, fmt.Errorf("has the unknown unit %q; write one such as s, min or h", behind[:end])
+		unit, ok := parseTimeUnit(name)
+		if !ok {
+			return 0, false, fmt.Errorf("has the unknown unit %q; write one such as s, min or h", suffix[:end])
 		}
-		value, amount, rest = value+one*unit.Seconds(), true, strings.TrimSpace(behind[end:])
+		value, hasUnit, rest = value+term*unit.Seconds(), true, strings.TrimSpace(suffix[end:])
 	}
-	return value, amount, nil
+	return value, hasUnit, nil
 }

@@ -10,59 +10,59 @@ import (
 	"strings"
 )
 
-// Column is what a column holds at the times of the table, or the sum of several: values in the
-// records, bytes or seconds of its meaning, and each second where that has a Per. NaN stands where
-// there is none.
-func (t *Table) Column(columns ...int) (Meaning, []float64, error) {
-	if err := t.total(columns); err != nil {
-		return Meaning{}, nil, err
+// Column returns the values of a column, or the sum of several columns, at the table's times.
+// Values are in records, bytes or seconds, and per second if the heading has a rate period. Missing
+// values are NaN.
+func (t *Table) Column(columns ...int) (HeadingInfo, []float64, error) {
+	if err := t.checkNoTotalSeries(columns); err != nil {
+		return HeadingInfo{}, nil, err
 	}
-	return t.sum(columns)
+	return t.sumColumns(columns)
 }
 
-// Sum is the column that is meant, or the sum of those that are. choice is a heading or, of
-// series, a part that those meant have in common. Without it a file has one column of values,
-// or one whose heading alone is a rate of records, as in "in (records/s)".
+// Sum returns the chosen column, or the sum of the chosen series. choice is a heading or a
+// substring of series names. If it is empty, the file must have a single value column, or a single
+// one whose heading is a record rate, such as "in (records/s)".
 //
-// Several series are added up: each is of a broker, a topic or a partition, and the load
-// is that of all. Where one has no value the others count, as with Prometheus's sum().
-func (t *Table) Sum(choice string) (Meaning, []float64, error) {
-	columns, doubt, err := t.choose(choice)
+// Several series are summed, because each belongs to a broker, topic or partition and the load is
+// their total. Missing values are skipped, as in Prometheus's sum().
+func (t *Table) Sum(choice string) (HeadingInfo, []float64, error) {
+	columns, warning, err := t.chooseColumns(choice)
 	if err != nil {
-		return Meaning{}, nil, err
+		return HeadingInfo{}, nil, err
 	}
-	m, values, err := t.sum(columns)
-	if m.Doubt == "" {
-		m.Doubt = doubt
+	m, values, err := t.sumColumns(columns)
+	if m.Warning == "" {
+		m.Warning = warning
 	}
 	return m, values, err
 }
 
-func (t *Table) sum(columns []int) (all Meaning, sum []float64, err error) {
-	var read, others []column
+func (t *Table) sumColumns(columns []int) (info HeadingInfo, sum []float64, err error) {
+	var selected, others []column
 	for i, c := range t.columns {
 		if slices.Contains(columns, i) {
-			read = append(read, c)
+			selected = append(selected, c)
 		} else {
 			others = append(others, c)
 		}
 	}
-	decimal, err := decimalOf(read, others, t.separator)
+	decimal, err := detectDecimalSeparator(selected, others, t.separator)
 	if err != nil {
-		return all, nil, err
+		return info, nil, err
 	}
 	for k, i := range columns {
-		m, values, err := t.read(i, decimal)
+		m, values, err := t.parseColumn(i, decimal)
 		switch {
 		case err != nil:
-			return all, nil, err
+			return info, nil, err
 		case k == 0:
-			all, sum = m, t.onto(&t.columns[i], values)
+			info, sum = m, t.resample(&t.columns[i], values)
 			continue
-		case m.Unit != all.Unit:
-			return all, nil, fmt.Errorf("%s cannot be added up, as some are of bytes; say which ones, as in column: %q", t.list(columns), t.Headings[i])
+		case m.Unit != info.Unit:
+			return info, nil, fmt.Errorf("%s cannot be added up, as some are of bytes; say which ones, as in column: %q", t.formatColumnNames(columns), t.Headings[i])
 		}
-		for at, value := range t.onto(&t.columns[i], values) {
+		for at, value := range t.resample(&t.columns[i], values) {
 			switch {
 			case math.IsNaN(value):
 			case math.IsNaN(sum[at]):
@@ -72,77 +72,78 @@ func (t *Table) sum(columns []int) (all Meaning, sum []float64, err error) {
 			}
 		}
 	}
-	return all, sum, nil
+	return info, sum, nil
 }
 
-// read reads the values of a column at its own times.
-func (t *Table) read(column int, decimal byte) (Meaning, []float64, error) {
+// parseColumn parses the values of a column at the column's own timestamps.
+func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, error) {
 	heading, c := t.Headings[column], &t.columns[column]
-	m := Meant(heading)
-	if m.Err != nil {
-		return m, nil, fmt.Errorf("the heading %q %w", heading, m.Err)
+	info := ParseHeading(heading)
+	if info.Err != nil {
+		return info, nil, fmt.Errorf("the heading %q %w", heading, info.Err)
 	}
-	if m.Count && !m.Running {
-		m.Per = t.every
+	if info.IsCount && !info.IsCumulative {
+		info.RatePeriod = t.countPeriod
 	}
 	values := make([]float64, len(c.cells))
-	known := false // what they are of, as a cell may say, too
+	isUnitKnown := false // a cell may specify the unit too
 	for i, cell := range c.cells {
-		if values[i] = math.NaN(); missing(cell) {
+		if values[i] = math.NaN(); isMissingValue(cell) {
 			continue
 		}
-		value, own, err := amount(cell, decimal, m)
+		value, cellInfo, err := parseQuantity(cell, decimal, info)
 		switch {
 		case err != nil:
-			return m, nil, fmt.Errorf("%s: %q %w", t.placeOf(c, i), cell, err)
-		case known && value != 0 && own.Unit != m.Unit:
-			return m, nil, fmt.Errorf("%s: %q is of another kind than what stands above it", t.placeOf(c, i), cell)
+			return info, nil, fmt.Errorf("%s: %q %w", t.cellLocation(c, i), cell, err)
+		case isUnitKnown && value != 0 && cellInfo.Unit != info.Unit:
+			return info, nil, fmt.Errorf("%s: %q is of another kind than what stands above it", t.cellLocation(c, i), cell)
 		}
-		values[i] = value * own.perSecond()
+		values[i] = value * cellInfo.baseUnitFactor()
 		if value != 0 {
-			m.Unit, known = own.Unit, true
+			info.Unit, isUnitKnown = cellInfo.Unit, true
 		}
 	}
-	if m.Per > 0 || m.Of > Out {
-		return m, values, nil
+	if info.RatePeriod > 0 || info.Subject > Egress {
+		return info, values, nil
 	}
-	values, err := m.counted(heading, c.at, values)
-	return m, values, err
+	values, err := info.counterToRate(heading, c.at, values)
+	return info, values, err
 }
 
-// choose finds the columns that Sum is to add up, and says what speaks against them.
-func (t *Table) choose(choice string) (columns []int, doubt string, err error) {
+// chooseColumns returns the columns that Sum should add up, and a warning if the choice is
+// ambiguous.
+func (t *Table) chooseColumns(choice string) (columns []int, warning string, err error) {
 	values := t.Values()
 	if len(values) == 0 {
 		return nil, "", errNoValues()
 	}
 	if choice != "" {
-		var named, alike []int
+		var exactMatches, partialMatches []int
 		for _, column := range values {
 			if strings.EqualFold(t.Headings[column], choice) {
-				named = append(named, column)
+				exactMatches = append(exactMatches, column)
 			}
-			if t.Series && strings.Contains(t.Headings[column], choice) {
-				alike = append(alike, column)
+			if t.HasSeries && strings.Contains(t.Headings[column], choice) {
+				partialMatches = append(partialMatches, column)
 			}
 		}
-		if len(named) > 1 {
-			doubt = fmt.Sprintf("%d columns are called %q, and the first is taken; give each a heading of its own", len(named), choice)
+		if len(exactMatches) > 1 {
+			warning = fmt.Sprintf("%d columns are called %q, and the first is taken; give each a heading of its own", len(exactMatches), choice)
 		}
-		if len(named) > 0 {
-			return named[:1], doubt, nil
+		if len(exactMatches) > 0 {
+			return exactMatches[:1], warning, nil
 		}
-		if len(alike) == 0 {
-			return nil, "", fmt.Errorf("no column is called %q; there are %s", choice, t.list(values))
+		if len(partialMatches) == 0 {
+			return nil, "", fmt.Errorf("no column is called %q; there are %s", choice, t.formatColumnNames(values))
 		}
-		values = alike
+		values = partialMatches
 	}
-	if err := t.total(values); err != nil {
+	if err := t.checkNoTotalSeries(values); err != nil {
 		return nil, "", err
 	}
-	things := t.things(values)
-	if columns = meant(things, t.Headings); columns == nil {
-		return nil, "", fmt.Errorf("%d columns of values: %s; say which one, as in column: %s", len(things), t.list(values), t.list(values[:1]))
+	metrics := t.groupByMetric(values)
+	if columns = pickDefaultMetric(metrics, t.Headings); columns == nil {
+		return nil, "", fmt.Errorf("%d columns of values: %s; say which one, as in column: %s", len(metrics), t.formatColumnNames(values), t.formatColumnNames(values[:1]))
 	}
 	return columns, "", nil
 }
@@ -151,12 +152,12 @@ func errNoValues() error {
 	return errors.New("no column of numbers beside the times; write two columns, a time and a rate")
 }
 
-// total finds a series that may be the sum of others.
-func (t *Table) total(series []int) error {
-	if !t.Series {
+// checkNoTotalSeries returns an error if one of the series may be the sum of the others.
+func (t *Table) checkNoTotalSeries(series []int) error {
+	if !t.HasSeries {
 		return nil
 	}
-	all := regexp.MustCompile(`(?i)="(_*(total|sum|all|gesamt|summe|alle|tous|todos|tutti|totale)_*|\*)"`)
+	totalPattern := regexp.MustCompile(`(?i)="(_*(total|sum|all|gesamt|summe|alle|tous|todos|tutti|totale)_*|\*)"`)
 	labels := 0
 	for _, i := range series {
 		labels = max(labels, strings.Count(t.Headings[i], `="`))
@@ -165,46 +166,48 @@ func (t *Table) total(series []int) error {
 		switch heading := t.Headings[i]; {
 		case strings.Count(heading, `="`) < labels:
 			return fmt.Errorf("the series %s lacks a label that others have, and may be their total; ask Prometheus for sum(...) of those that count", heading)
-		case len(series) > 1 && all.MatchString(heading):
-			return fmt.Errorf("the series %s may be the total of the others; leave its rows out, or say which ones count, as in column: %s", heading, t.list(series[:1]))
+		case len(series) > 1 && totalPattern.MatchString(heading):
+			return fmt.Errorf("the series %s may be the total of the others; leave its rows out, or say which ones count, as in column: %s", heading, t.formatColumnNames(series[:1]))
 		}
 	}
 	return nil
 }
 
-// things are the columns that belong together: series are parts of one thing, unless their
-// names mean several.
-func (t *Table) things(columns []int) [][]int {
+// groupByMetric groups the columns by the metric they belong to. Series form one group, unless
+// their names denote different metrics.
+func (t *Table) groupByMetric(columns []int) [][]int {
 	var names []string
-	var things [][]int
+	var metrics [][]int
 	for _, i := range columns {
 		name, _, _ := strings.Cut(t.Headings[i], "{")
 		k := slices.Index(names, name)
-		if k < 0 || !t.Series {
-			k = len(things)
-			names, things = append(names, name), append(things, nil)
+		if k < 0 || !t.HasSeries {
+			k = len(metrics)
+			names, metrics = append(names, name), append(metrics, nil)
 		}
-		things[k] = append(things[k], i)
+		metrics[k] = append(metrics[k], i)
 	}
-	if t.separator == 0 && !slices.ContainsFunc(names, func(name string) bool { return Meant(name) != Meant(names[0]) }) {
+	if t.separator == 0 && !slices.ContainsFunc(names, func(name string) bool { return ParseHeading(name) != ParseHeading(names[0]) }) {
 		return [][]int{columns}
 	}
-	return things
+	return metrics
 }
 
-// meant is the only one of some things or, by their headings, the only rate of records, the only
-// one of bytes, the "value", or the only one that is no lag, member or error; nil if there are several.
-func meant(things [][]int, headings []string) []int {
-	for _, is := range []func(m Meaning, heading string) bool{
-		func(m Meaning, _ string) bool { return m.Per > 0 && m.Unit == Records },
-		func(m Meaning, _ string) bool { return m.Per > 0 && m.Unit == Bytes },
-		func(_ Meaning, heading string) bool { return namesValues(heading) },
-		func(Meaning, string) bool { return true },
+// pickDefaultMetric returns the columns of the metric to use if none is specified. By heading, it
+// prefers the only record rate, then the only byte rate, then a column named "value", then the only
+// metric that is not lag, members or errors. A lone metric is always chosen. It returns nil if the
+// choice is ambiguous.
+func pickDefaultMetric(metrics [][]int, headings []string) []int {
+	for _, matches := range []func(m HeadingInfo, heading string) bool{
+		func(m HeadingInfo, _ string) bool { return m.RatePeriod > 0 && m.Unit == Records },
+		func(m HeadingInfo, _ string) bool { return m.RatePeriod > 0 && m.Unit == Bytes },
+		func(_ HeadingInfo, heading string) bool { return isValueHeading(heading) },
+		func(HeadingInfo, string) bool { return true },
 	} {
 		var found [][]int
-		for _, thing := range things {
-			if m := Meant(headings[thing[0]]); m.Of <= Out && is(m, headings[thing[0]]) {
-				found = append(found, thing)
+		for _, metric := range metrics {
+			if m := ParseHeading(headings[metric[0]]); m.Subject <= Egress && matches(m, headings[metric[0]]) {
+				found = append(found, metric)
 			}
 		}
 		switch {
@@ -214,30 +217,31 @@ func meant(things [][]int, headings []string) []int {
 			return nil
 		}
 	}
-	if len(things) == 1 {
-		return things[0]
+	if len(metrics) == 1 {
+		return metrics[0]
 	}
 	return nil
 }
 
-// namesValues says whether a column is called "value", beside others that number or name rows.
-func namesValues(heading string) bool {
+// isValueHeading reports whether a column is named "value", as opposed to columns that number or
+// label the rows.
+func isValueHeading(heading string) bool {
 	name, _, _ := strings.Cut(heading, "{")
-	return slices.Contains([]string{"value", "values", "wert", "valeur", "valor", "valore", "waarde", "wartosc"}, strings.Trim(unaccented(name), "_ "))
+	return slices.Contains([]string{"value", "values", "wert", "valeur", "valor", "valore", "waarde", "wartosc"}, strings.Trim(foldCaseAndAccents(name), "_ "))
 }
 
-// list is the names of columns for a message.
-func (t *Table) list(columns []int) string {
-	const most = 8
+// formatColumnNames lists the names of columns for use in a message.
+func (t *Table) formatColumnNames(columns []int) string {
+	const maxNames = 8
 	var names []string
-	for _, column := range columns[:min(most, len(columns))] {
+	for _, column := range columns[:min(maxNames, len(columns))] {
 		name := strconv.Quote(t.Headings[column])
 		if t.Headings[column] == "" {
 			name = "column " + strconv.Itoa(t.columns[column].number)
 		}
 		names = append(names, name)
 	}
-	if more := len(columns) - most; more > 0 {
+	if more := len(columns) - maxNames; more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))
 	}
 	return strings.Join(names, ", ")

@@ -1,8 +1,8 @@
-// Package timeseries reads numbers over time from files as people save them: CSV of
-// spreadsheets, scripts and dashboards, and answers of Prometheus.
+// Package timeseries reads time series from files as users save them: CSV exports from
+// spreadsheets, scripts and dashboards, and Prometheus query responses.
 //
-// Where a file may be read in two ways that give other numbers, it is refused with the
-// line and with what would be right.
+// If a file has two interpretations that yield different numbers, it is rejected with an error that
+// names the line and the correction.
 package timeseries
 
 import (
@@ -12,65 +12,66 @@ import (
 	"time"
 )
 
-// A Table has numbers over time.
+// A Table holds columns of values over time.
 type Table struct {
-	Headings  []string // of the columns; "" where one has none
-	Series    bool     // the columns are of the parts of one thing, and may be added up
-	Notes     []string // how its times are read, where that is not plain
-	times     Times
-	columns   []column
-	every     time.Duration // in which a row's records were counted, if the heading of the times says so
-	own       bool          // columns have times of their own, which are brought to common steps
-	separator rune          // of the columns in the file; 0 in an answer
+	Headings    []string // one per column; "" if a column has no heading
+	HasSeries   bool     // the columns are labeled series of one metric and may be summed
+	Notes       []string // explanations of non-obvious interpretations of the times
+	times       Times
+	columns     []column
+	countPeriod time.Duration // period over which a row's records were counted, if the time heading gives one
+	isResampled bool          // the columns have different timestamps and are resampled to a common grid
+	separator   rune          // column separator of the file; 0 for a Prometheus response
 }
 
-// A column has a text at some times.
+// A column holds unparsed cells and their timestamps.
 type column struct {
-	number int // in the file, from 1 on
+	number int // 1-based position in the file
 	at     []time.Duration
 	cells  []string
-	lines  []int // of the file; nil in an answer
+	lines  []int // line number of each cell; nil for a Prometheus response
 }
 
-// Read reads a CSV file, or the answer of Prometheus to a query_range.
+// Read parses a CSV file or a Prometheus query_range response.
 //
-// Columns are separated by commas, semicolons, tabs, bars or space. Lines that begin with #
-// are comments. Above the first time there may be a title, and a line of headings.
+// Columns are separated by commas, semicolons, tabs, vertical bars or spaces. Lines that begin with
+// # are comments. The first data row may be preceded by a title and a line of headings.
 func Read(source []byte) (*Table, error) {
 	text := Decode(source)
-	if begin := strings.TrimSpace(text); strings.HasPrefix(begin, "{") || strings.HasPrefix(begin, "[") {
-		return readAnswer(text)
+	if trimmed := strings.TrimSpace(text); strings.HasPrefix(trimmed, "{") || strings.HasPrefix(trimmed, "[") {
+		return readQueryResponse(text)
 	}
-	separator, text := separatorOf(text)
+	separator, text := detectSeparator(text)
 	s, err := readSheet(text, separator)
 	if err != nil {
 		return nil, err
 	}
-	return s.table()
+	return s.toTable()
 }
 
-// Times are those of the values.
+// Times returns the timestamps of the table's values.
 func (t *Table) Times() Times { return t.times }
 
-// Place is where in the file the values of a time stand, as messages say it.
-func (t *Table) Place(i int) string {
+// Location returns the position in the file of the values at time index i, for use in messages.
+func (t *Table) Location(i int) string {
 	c := &column{at: t.times.At}
-	if !t.own && len(t.columns) > 0 && len(t.columns[0].lines) == len(t.times.At) {
+	if !t.isResampled && len(t.columns) > 0 && len(t.columns[0].lines) == len(t.times.At) {
 		c = &t.columns[0]
 	}
-	return t.placeOf(c, i)
+	return t.cellLocation(c, i)
 }
 
-func (t *Table) placeOf(c *column, i int) string {
+func (t *Table) cellLocation(c *column, i int) string {
 	if c.lines != nil {
 		return "line " + strconv.Itoa(c.lines[i])
 	}
-	first := t.times.Date + t.times.OfDay - t.times.Ahead
-	return "at " + time.Unix(0, int64(first+c.at[i])).UTC().Format("2006-01-02 15:04:05 UTC") // an answer has no lines
+	first := t.times.Date + t.times.TimeOfDay - t.times.UTCOffset
+	return "at " + time.Unix(0, int64(first+c.at[i])).UTC().Format("2006-01-02 15:04:05 UTC") // a Prometheus response has no line numbers
 }
 
-// Values are the columns that have a number somewhere or, if none does, anything. Where
-// some have a heading, one without is no more than a number of the row.
+// Values returns the indexes of the columns that contain a number or, if there are none, the
+// non-empty columns. If some of them have a heading, those without one are taken for row numbers
+// and omitted.
 func (t *Table) Values() []int {
 	values := t.columnsWith(hasNumber)
 	if len(values) == 0 {
@@ -83,11 +84,11 @@ func (t *Table) Values() []int {
 	return slices.DeleteFunc(values, unnamed)
 }
 
-// columnsWith are the columns with such a cell.
-func (t *Table) columnsWith(is func(cell string) bool) []int {
+// columnsWith returns the columns that have at least one matching cell.
+func (t *Table) columnsWith(matches func(cell string) bool) []int {
 	var columns []int
 	for i := range t.columns {
-		if slices.ContainsFunc(t.columns[i].cells, is) {
+		if slices.ContainsFunc(t.columns[i].cells, matches) {
 			columns = append(columns, i)
 		}
 	}

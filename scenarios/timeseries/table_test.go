@@ -9,9 +9,9 @@ import (
 	"unicode/utf16"
 )
 
-func saved(lines ...string) string { return strings.Join(lines, "\n") + "\n" }
+func joinLines(lines ...string) string { return strings.Join(lines, "\n") + "\n" }
 
-func unicodeText(text string) string {
+func encodeUTF16(text string) string {
 	out := []byte{0xff, 0xfe}
 	for _, unit := range utf16.Encode([]rune(text)) {
 		out = binary.LittleEndian.AppendUint16(out, unit)
@@ -19,38 +19,38 @@ func unicodeText(text string) string {
 	return string(out)
 }
 
-// Each file says 1,200 records a second at 14:30, nothing known at 14:45, and 1,234.5 at
+// Each file contains 1,200 records per second at 14:30, a missing value at 14:45, and 1,234.5 at
 // 15:00.
-func TestOneAfternoonAsPeopleSaveIt(t *testing.T) {
+func TestReadLocalesAndEncodings(t *testing.T) {
 	t.Parallel()
-	english := saved("Time,Rate", "14:30,1200", "14:45,", `15:00,"1,234.5"`)
-	german := saved("Zeit;Rate", "14:30;1.200,0", "14:45;", "15:00;1.234,5")
+	english := joinLines("Time,Rate", "14:30,1200", "14:45,", `15:00,"1,234.5"`)
+	german := joinLines("Zeit;Rate", "14:30;1.200,0", "14:45;", "15:00;1.234,5")
 	for name, source := range map[string]string{
 		"English":                       english,
 		"German":                        german,
-		"Swiss":                         saved("Zeit;Rate", "14:30;1’200.0", "14:45;", "15:00;1’234.5"),
-		"French, with narrow spaces":    saved("Heure;Débit", "14:30;1\u202f200,0", "14:45;", "15:00;1\u202f234,5"),
+		"Swiss":                         joinLines("Zeit;Rate", "14:30;1’200.0", "14:45;", "15:00;1’234.5"),
+		"French, with narrow spaces":    joinLines("Heure;Débit", "14:30;1\u202f200,0", "14:45;", "15:00;1\u202f234,5"),
 		"French, in a page of Windows":  "Heure;D\xe9bit\r\n14:30;1\xa0200,0\r\n14:45;\r\n15:00;1\xa0234,5\r\n",
 		"a byte-order mark and CRLF":    "\uFEFF" + strings.ReplaceAll(english, "\n", "\r\n"),
 		"lines that end as on old Macs": strings.ReplaceAll(german, "\n", "\r"),
-		"Unicode text with tabs":        unicodeText(strings.ReplaceAll(german, ";", "\t")),
+		"Unicode text with tabs":        encodeUTF16(strings.ReplaceAll(german, ";", "\t")),
 		"a hint for spreadsheets":       "sep=;\n" + german,
-		"a title and empty rows":        saved("Traffic of a day;", ";", "") + german + ";\n;\n",
-		"comments, quotes, no headings": saved("# 31 March", `"14:30","1200"`, `"14:45",""`, `"15:00","1234.5"`),
-		"the times in another column":   saved(",rate,time", "0,1200,14:30", "1,,14:45", "2,1234.5,15:00"),
-		"a column of words":             saved("time;note;records/s", "14:30;calm;1200", "14:45;;", "15:00;a deploy;1234,5"),
-		"units below the headings":      saved("Time;Rate", ";k/s", "14:30;1,2", "14:45;", "15:00;1,2345"),
-		"headings in two rows":          saved("a day,values", "time,rate", "14:30,1200", "14:45,", "15:00,1234.5"),
-		"hours of a half day":           saved("time,rate", "2:30 PM,1200", "2:45 p.m.,NaN", "3:00 pm,1234.5"),
-		"RFC 3339":                      saved("time,rate", "2026-03-31T14:30:00+02:00,1200", "2026-03-31T14:45:00+02:00,null", "2026-03-31T15:00:00+02:00,1234.5"),
-		"a German date":                 saved("Zeit;Rate", "31.03.2026 14:30;1200", "31.03.2026 14:45;", "31.03.2026 15:00;1234,5"),
-		"an American date":              saved("time,rate", "3/4/26 2:30 PM,1200", "3/4/26 2:45 PM,", "3/4/26 3:00 PM,1234.5"),
-		"a date with a month's name":    saved("time,rate", "31-Mar-2026 14:30,1200", "31-Mar-2026 14:45,", "31-Mar-2026 15:00,1234.5"),
-		"days since 1900":               saved("time,rate", "46112.6041666667,1200", "46112.6145833333,", "46112.625,1234.5"),
-		"milliseconds since 1970":       saved("time,rate", "1774967400000,1200", "1774968300000,", "1774969200000,1234.5"),
-		"records a minute":              saved("time,records per minute", "14:30,72000", "14:45,", "15:00,74070"),
-		"thousands a second":            saved("time,k msgs/s", "14:30,1.2", "14:45,", "15:00,1.2345"),
-		"thousands a second, together":  saved("time,in (k/s),lag", "14:30,1.2,5", "14:45,,5", "15:00,1.2345,5"),
+		"a title and empty rows":        joinLines("Traffic of a day;", ";", "") + german + ";\n;\n",
+		"comments, quotes, no headings": joinLines("# 31 March", `"14:30","1200"`, `"14:45",""`, `"15:00","1234.5"`),
+		"the times in another column":   joinLines(",rate,time", "0,1200,14:30", "1,,14:45", "2,1234.5,15:00"),
+		"a column of words":             joinLines("time;note;records/s", "14:30;calm;1200", "14:45;;", "15:00;a deploy;1234,5"),
+		"units below the headings":      joinLines("Time;Rate", ";k/s", "14:30;1,2", "14:45;", "15:00;1,2345"),
+		"headings in two rows":          joinLines("a day,values", "time,rate", "14:30,1200", "14:45,", "15:00,1234.5"),
+		"hours of a half day":           joinLines("time,rate", "2:30 PM,1200", "2:45 p.m.,NaN", "3:00 pm,1234.5"),
+		"RFC 3339":                      joinLines("time,rate", "2026-03-31T14:30:00+02:00,1200", "2026-03-31T14:45:00+02:00,null", "2026-03-31T15:00:00+02:00,1234.5"),
+		"a German date":                 joinLines("Zeit;Rate", "31.03.2026 14:30;1200", "31.03.2026 14:45;", "31.03.2026 15:00;1234,5"),
+		"an American date":              joinLines("time,rate", "3/4/26 2:30 PM,1200", "3/4/26 2:45 PM,", "3/4/26 3:00 PM,1234.5"),
+		"a date with a month's name":    joinLines("time,rate", "31-Mar-2026 14:30,1200", "31-Mar-2026 14:45,", "31-Mar-2026 15:00,1234.5"),
+		"days since 1900":               joinLines("time,rate", "46112.6041666667,1200", "46112.6145833333,", "46112.625,1234.5"),
+		"milliseconds since 1970":       joinLines("time,rate", "1774967400000,1200", "1774968300000,", "1774969200000,1234.5"),
+		"records a minute":              joinLines("time,records per minute", "14:30,72000", "14:45,", "15:00,74070"),
+		"thousands a second":            joinLines("time,k msgs/s", "14:30,1.2", "14:45,", "15:00,1.2345"),
+		"thousands a second, together":  joinLines("time,in (k/s),lag", "14:30,1.2,5", "14:45,,5", "15:00,1.2345,5"),
 		"an answer of Prometheus": `{"status":"success","data":{"resultType":"matrix","result":[
 			{"metric":{"instance":"b1"},"values":[[1774967400,"1000"],[1774969200,"1000"]]},
 			{"metric":{"instance":"b2"},"values":[[1774967400,"200"],[1774968300,"NaN"],[1774969200,"234.5"]]}]}}`,
@@ -67,25 +67,25 @@ func TestOneAfternoonAsPeopleSaveIt(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		var known []time.Duration
+		var timesWithValue []time.Duration
 		var values []float64
 		for i, rate := range rates {
-			if rate == rate { // else nobody knows it
-				known, values = append(known, times.At[i].Round(time.Millisecond)), append(values, rate)
+			if rate == rate { // skip NaN, which marks a missing value
+				timesWithValue, values = append(timesWithValue, times.At[i].Round(time.Millisecond)), append(values, rate)
 			}
 		}
-		if !times.Clock || times.OfDay != 14*time.Hour+30*time.Minute || !slices.Equal(known, []time.Duration{0, 30 * time.Minute}) || !slices.Equal(values, []float64{1200, 1234.5}) {
-			t.Errorf("%s: from %v on %v are %v", name, times.OfDay, known, values)
+		if !times.IsWallClock || times.TimeOfDay != 14*time.Hour+30*time.Minute || !slices.Equal(timesWithValue, []time.Duration{0, 30 * time.Minute}) || !slices.Equal(values, []float64{1200, 1234.5}) {
+			t.Errorf("%s: from %v on %v are %v", name, times.TimeOfDay, timesWithValue, values)
 		}
 	}
 }
 
-func TestTimesThatOnlyAllRowsTell(t *testing.T) {
+func TestAmbiguousTimesAreResolvedFromAllRows(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string
 		rows []string
-		want time.Duration // of the last row
+		want time.Duration // time of the last row
 	}{
 		{"midnight in between", []string{"23:30,1", "23:45,1", "0:00,1", "0:15,1"}, 45 * time.Minute},
 		{"two midnights", []string{"18:00,1", "6:00,1", "18:00,1", "5:00,1"}, 35 * time.Hour},
@@ -96,7 +96,7 @@ func TestTimesThatOnlyAllRowsTell(t *testing.T) {
 		{"a spreadsheet's days", []string{"46112,1", "46112.0104166667,1"}, 15 * time.Minute},
 		{"clocks that are set back", []string{"2026-10-25T02:45+02:00,1", "2026-10-25T02:00+01:00,1"}, 15 * time.Minute},
 	} {
-		table, err := Read([]byte(saved(c.rows...)))
+		table, err := Read([]byte(joinLines(c.rows...)))
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
 			continue
@@ -107,7 +107,7 @@ func TestTimesThatOnlyAllRowsTell(t *testing.T) {
 	}
 }
 
-func TestWhatMayMeanTwoThingsIsRefused(t *testing.T) {
+func TestAmbiguousOrInvalidInputIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ source, want string }{
 		{"0:00;1.234\n0:15;1.250\n", `line 1: "1.234" may be 1.234 or 1234; write it without separators of thousands`},
@@ -193,7 +193,7 @@ func FuzzRead(f *testing.F) {
 				t.Fatalf("row %d is at %v, after %v", i, times.At[i], times.At[i-1])
 			}
 		}
-		if _, rates, err := table.Sum(""); err == nil && (len(rates) != len(times.At) || len(rates) == 0 || table.Place(0) == "") {
+		if _, rates, err := table.Sum(""); err == nil && (len(rates) != len(times.At) || len(rates) == 0 || table.Location(0) == "") {
 			t.Fatalf("%d rates at %d times", len(rates), len(times.At))
 		}
 	})

@@ -8,11 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// Decode is what a file says: in UTF-8 or, by its mark, in UTF-16, as spreadsheets save
-// "Unicode text". Lines end with \n whatever they ended with.
+// Decode returns the text of a file in UTF-8 or, if it has a byte order mark, UTF-16, which
+// spreadsheets save as "Unicode text". All line endings become \n.
 //
-// What is neither is read as Latin-1: a number holds nothing beyond ASCII but a no-break
-// space, and that is the same byte in every code page of Windows.
+// Any other encoding is read as Latin-1. The only non-ASCII character in a number is the no-break
+// space, which is the same byte in every Windows code page.
 func Decode(source []byte) string {
 	text := string(source)
 	switch {
@@ -39,15 +39,15 @@ func fromUTF16(source []byte, order binary.ByteOrder) string {
 	return string(utf16.Decode(units))
 }
 
-// separatorOf finds what separates columns: what stands in the most lines, outside of
-// quotation marks. Semicolons, tabs and bars come first, for beside them a comma may stand
-// in numbers. Where there is none of them it is space, as gnuplot and R write it. A first
-// line "sep=;" is how spreadsheets are told, and is cut off.
-func separatorOf(text string) (separator rune, rest string) {
+// detectSeparator returns the column separator: the candidate that occurs outside quotes in the
+// most lines. Tabs, semicolons and vertical bars win ties, because files that use them may have
+// commas in numbers. The fallback is a space, as gnuplot and R write. A first line such as "sep=;",
+// the spreadsheet convention, sets the separator and is removed.
+func detectSeparator(text string) (separator rune, rest string) {
 	if hint, after, _ := strings.Cut(text, "\n"); len(hint) == len("sep=;") && strings.HasPrefix(hint, "sep=") {
-		return rune(hint[4]), "#\n" + after // so that lines keep their numbers
+		return rune(hint[4]), "#\n" + after // keep the line numbers unchanged
 	}
-	separator, most := ' ', 0
+	separator, maxLines := ' ', 0
 	for _, candidate := range "\t;|," {
 		lines, quoted, counted := 0, false, false
 		for _, r := range text {
@@ -60,20 +60,20 @@ func separatorOf(text string) (separator rune, rest string) {
 				lines, counted = lines+1, true
 			}
 		}
-		if lines > most {
-			separator, most = candidate, lines
+		if lines > maxLines {
+			separator, maxLines = candidate, lines
 		}
 	}
 	return separator, text
 }
 
-// unruled takes out what only draws a table: the lines and outer bars of psql, MySQL and
-// Markdown, and psql's "(24 rows)". Lines keep their numbers.
-func unruled(text string) string {
-	drawn := regexp.MustCompile(`^ *([-+|=: ]*---[-+|=: ]*|\(\d+ \pL+\)) *$`)
+// stripTableBorders removes the rules and outer bars of tables from psql, MySQL and Markdown, and
+// psql's "(24 rows)" footer. Line numbers are preserved.
+func stripTableBorders(text string) string {
+	borderPattern := regexp.MustCompile(`^ *([-+|=: ]*---[-+|=: ]*|\(\d+ \pL+\)) *$`)
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		if drawn.MatchString(line) {
+		if borderPattern.MatchString(line) {
 			line = ""
 		}
 		lines[i] = strings.Trim(strings.TrimSpace(line), "|")
@@ -81,24 +81,24 @@ func unruled(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// spaced separates columns that stand apart by spaces with tabs. A date and the time behind
-// it stay one.
-func spaced(text string) string {
+// spacesToTabs replaces the spaces between columns with tabs. A date and the time that follows it
+// stay in one column.
+func spacesToTabs(text string) string {
 	text = regexp.MustCompile(`(\d{1,4}[-./]\d{1,2}[-./]\d{1,4}) +(\d{1,2}:\d\d)`).ReplaceAllString(text, "${1}T$2")
 	var out strings.Builder
-	quoted, space := false, true
+	quoted, afterSpace := false, true
 	for _, r := range text {
 		if r == '"' {
 			quoted = !quoted
 		}
 		if r == ' ' && !quoted {
-			if !space {
+			if !afterSpace {
 				out.WriteByte('\t')
 			}
-			space = true
+			afterSpace = true
 			continue
 		}
-		space = r == '\n'
+		afterSpace = r == '\n'
 		out.WriteRune(r)
 	}
 	return out.String()

@@ -8,16 +8,17 @@ import (
 	"unicode"
 )
 
-// A word of a heading: letters, digits, or one of the signs / ( ) [ ] %.
+// A word is a token of a heading: a run of letters, a run of digits, or one of the symbols / ( ) [
+// ] %.
 type word struct {
-	plain string // in small letters without accents
-	is    string // as written
+	normalized string // lowercase and without accents
+	original   string // as written in the heading
 }
 
-// wordsOf cuts a heading into words: BytesInPerSec, bytes_in_per_sec and bytesinpersec are
-// four. A unit such as kB or MiB stays whole.
-func wordsOf(heading string) []word {
-	var all []word
+// splitWords splits a heading into words. BytesInPerSec, bytes_in_per_sec and bytesinpersec each
+// yield four words. A unit such as kB or MiB is not split.
+func splitWords(heading string) []word {
+	var words []word
 	runes := []rune(heading)
 	for i := 0; i < len(runes); {
 		end := i + 1
@@ -26,71 +27,72 @@ func wordsOf(heading string) []word {
 			for end < len(runes) && (unicode.IsLetter(runes[end]) || unicode.Is(unicode.Mn, runes[end])) {
 				end++
 			}
-			all = append(all, cutHumps(string(runes[i:end]))...)
+			words = append(words, splitCamelCase(string(runes[i:end]))...)
 		case unicode.IsDigit(r):
 			for end < len(runes) && unicode.IsDigit(runes[end]) {
 				end++
 			}
 			fallthrough
 		case strings.ContainsRune("/()[]%×*", r):
-			all = append(all, word{string(runes[i:end]), string(runes[i:end])})
+			words = append(words, word{string(runes[i:end]), string(runes[i:end])})
 		}
 		i = end
 	}
-	return all
+	return words
 }
 
-// cutHumps cuts letters where a large one follows a small one, and before "per" and a time.
-func cutHumps(letters string) []word {
-	if _, _, is := dataUnit(letters); is {
-		return []word{{unaccented(letters), letters}}
+// splitCamelCase splits letters where an uppercase letter follows a lowercase one, and before a
+// suffix such as "persec".
+func splitCamelCase(letters string) []word {
+	if _, _, token := parseDataUnit(letters); token {
+		return []word{{foldCaseAndAccents(letters), letters}}
 	}
-	var all []word
+	var words []word
 	start := 0
 	runes := []rune(letters)
 	for i := 1; i <= len(runes); i++ {
 		if i < len(runes) && !(unicode.IsLower(runes[i-1]) && unicode.IsUpper(runes[i])) {
 			continue
 		}
-		is := string(runes[start:i])
+		token := string(runes[start:i])
 		start = i
-		pieces := cutGlued(unaccented(is))
+		pieces := splitCompoundWord(foldCaseAndAccents(token))
 		for _, piece := range pieces {
 			if len(pieces) > 1 {
-				is = piece
+				token = piece
 			}
-			all = append(all, word{piece, is})
+			words = append(words, word{piece, token})
 		}
 	}
-	return all
+	return words
 }
 
-// cutGlued takes apart what the names of JMX exporters have in one: messagesinpersec.
-func cutGlued(plain string) []string {
+// splitCompoundWord splits the run-together names of JMX exporters, such as messagesinpersec.
+func splitCompoundWord(normalized string) []string {
 	var tail []string
 	for _, unit := range []string{"second", "sec", "minute", "min", "hour", "day"} {
-		if before, is := strings.CutSuffix(plain, "per"+unit); is && before != "" {
-			plain, tail = before, []string{"per", unit}
+		if before, ok := strings.CutSuffix(normalized, "per"+unit); ok && before != "" {
+			normalized, tail = before, []string{"per", unit}
 			break
 		}
 	}
 	for _, noun := range []string{"messages", "records", "bytes"} {
-		if way, is := strings.CutPrefix(plain, noun); is && (way == "in" || way == "out") {
-			return append([]string{noun, way}, tail...)
+		if direction, ok := strings.CutPrefix(normalized, noun); ok && (direction == "in" || direction == "out") {
+			return append([]string{noun, direction}, tail...)
 		}
 	}
-	return append([]string{plain}, tail...)
+	return append([]string{normalized}, tail...)
 }
 
-// unaccented is text in small letters without accents, so that a vocabulary needs each
-// word once, whatever code page or keyboard it came from.
-func unaccented(text string) string {
-	const with, without = "àáâãäåąçćèéêëęìíîïłñńòóôõöøśùúûüýźż", "aaaaaaacceeeeeiiiilnnoooooosuuuuyzz"
-	from := []rune(with)
+// foldCaseAndAccents returns text in lowercase without accents, so that word lists need each word
+// only once, regardless of code page or keyboard.
+func foldCaseAndAccents(text string) string {
+	const accented, replacements = "àáâãäåąçćèéêëęìíîïłñńòóôõöøśùúûüýźż", "aaaaaaacceeeeeiiiilnnoooooosuuuuyzz"
+	from := []rune(accented)
 	return strings.Map(func(r rune) rune {
 		r = unicode.ToLower(r)
 		if i := slices.Index(from, r); i >= 0 {
-			return rune(without[i])
+			return rune(replacements[i])
 		}
 		if unicode.Is(unicode.Mn, r) {
 			return -1
@@ -99,11 +101,10 @@ func unaccented(text string) string {
 	}, text)
 }
 
-// timeUnit is a unit of time as headings have it, in the languages of spreadsheets:
-// English, German, French, Spanish, Portuguese, Italian, Dutch and Polish, and the words of some
-// others.
-func timeUnit(plain string) (time.Duration, bool) {
-	switch plain {
+// parseTimeUnit returns the duration of a time unit in a heading. It supports English, German,
+// French, Spanish, Portuguese, Italian, Dutch and Polish, and a few words of other languages.
+func parseTimeUnit(normalized string) (time.Duration, bool) {
+	switch normalized {
 	case "ns", "nanosecond", "nanoseconds", "nanos":
 		return time.Nanosecond, true
 	case "us", "microsecond", "microseconds", "micros":
@@ -127,13 +128,13 @@ func timeUnit(plain string) (time.Duration, bool) {
 	return 0, false
 }
 
-// rateWord is the time of a rate in one word: rpm, MBps. Of those that Grafana has, its "rpm" is
-// /min too.
-func rateWord(w word) (time.Duration, bool) {
-	if _, _, is := dataUnit(w.is); is && strings.HasSuffix(w.is, "ps") {
+// parseRateAbbreviation returns the period of a one-word rate such as rpm or MBps. Grafana's "rpm"
+// also means per minute.
+func parseRateAbbreviation(w word) (time.Duration, bool) {
+	if _, _, ok := parseDataUnit(w.original); ok && strings.HasSuffix(w.original, "ps") {
 		return time.Second, true
 	}
-	switch w.plain {
+	switch w.normalized {
 	case "rps", "tps", "qps", "eps", "mps", "msgps", "recps", "reqps", "persec", "persecond", "hz":
 		return time.Second, true
 	case "rpm", "tpm", "qpm", "epm", "mpm", "msgpm", "recpm", "reqpm", "cpm", "opm":
@@ -144,9 +145,9 @@ func rateWord(w word) (time.Duration, bool) {
 	return 0, false
 }
 
-// scale is how many a word for many stands for: thousand.
-func scale(plain string) float64 {
-	switch plain {
+// magnitudeOf returns the value of a word such as "thousand" or "k", or 0 for any other word.
+func magnitudeOf(normalized string) float64 {
+	switch normalized {
 	case "k", "tsd", "tausend", "thousand", "thousands", "milliers", "miles", "milhares", "migliaia", "duizend", "duizenden", "tys", "tysiecy", "tysiace":
 		return 1e3
 	case "m", "mio", "mln", "million", "millions", "millionen", "milioni", "millones", "milhoes", "miljoen", "miliony", "milionow":
@@ -157,10 +158,10 @@ func scale(plain string) float64 {
 	return 0
 }
 
-// dataUnit is how many bytes a unit of data has: MB, KiB, bytes, Mbit, Mbps, and French
-// octets (Mo). unsure is one that may be of bytes or of bits: mb.
-func dataUnit(is string) (bytes float64, unsure, known bool) {
-	name, perSecond := strings.CutSuffix(is, "ps")
+// parseDataUnit returns the size in bytes of a data unit such as MB, KiB, bytes, Mbit, Mbps or the
+// French Mo (octets). isAmbiguous is true for a unit such as mb, which may mean bytes or bits.
+func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
+	name, perSecond := strings.CutSuffix(text, "ps")
 	factor, rest := 1.0, name
 	if power := 1 + strings.IndexAny("kmgt", strings.ToLower(name[:min(1, len(name))])); power > 0 && len(name) > 1 {
 		base := 1000.0

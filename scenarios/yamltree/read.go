@@ -1,5 +1,6 @@
-// Package yamltree reads the part of YAML that scenarios are written in: values with their places,
-// and for what is wrong a sentence that says what would be right. It knows no key.
+// Package yamltree parses the subset of YAML that scenarios use into a tree of values with source
+// positions. Its error messages describe how to correct the problem. It does not interpret any
+// scenario keys.
 package yamltree
 
 import (
@@ -15,54 +16,53 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Limits of a file. The YAML library recurses for each level of nesting and for
-// each key of a block map, and copies the path of every node, so that its time
-// grows with products of these; within them the worst file takes well under a
-// second.
+// Limits on the size of a file. The YAML library recurses for each nesting level and for each key
+// of a block map, and copies the path of every node, so its running time grows with the products of
+// these sizes. Within these limits, the worst file parses in well under a second.
 const (
-	MaxSource     = 1 << 20 // bytes
-	maxTokens     = 200_000
-	maxNesting    = 20
-	maxBlockKeys  = 1_000 // of one block map
-	maxEmpty      = 1_000 // keys and list entries without a value
-	maxKeyLength  = 100   // Kafka's longest setting has 62
-	maxIndicators = 200_000
+	MaxSourceBytes = 1 << 20 // 1 MiB
+	maxTokens      = 200_000
+	maxNesting     = 20
+	maxBlockKeys   = 1_000 // keys in one block map
+	maxEmptyValues = 1_000 // keys and list entries without a value
+	maxKeyLength   = 100   // Kafka's longest setting name has 62 characters
+	maxIndicators  = 200_000
 )
 
-// Read turns source into a tree. Where it returns problems the tree may be nil or lack
-// something. Some problems quote the source, unless it is secret.
-func Read(source []byte, secret bool) (*Node, []Problem) {
+// Read parses source into a tree. If it returns problems, the tree may be nil or incomplete. Some
+// problems quote the source, unless hasSecrets is set.
+func Read(source []byte, hasSecrets bool) (*Node, []Problem) {
 	if problems := Scan(source); len(problems) > 0 {
 		return nil, problems
 	}
-	l := &loader{secret: secret}
-	root := l.load(PlainSpaces(strings.ReplaceAll(string(Plain(source)), "\r\n", "\n")))
-	return root, l.problems
+	l := &loader{hasSecrets: hasSecrets}
+	root := l.load(NormalizeSpaces(strings.ReplaceAll(string(NormalizeText(source)), "\r\n", "\n")))
+	return root, l.problemList
 }
 
-// Scan finds what no file may contain, before the YAML library sees it.
+// Scan checks the size, encoding and characters of source before it is passed to the YAML library.
 func Scan(source []byte) []Problem {
-	var found problems
-	if len(source) > MaxSource {
-		found.add(top(), "the file has %d bytes; a scenario has at most 1 MiB", len(source))
+	var found problemList
+	if len(source) > MaxSourceBytes {
+		found.add(startOfFile(), "the file has %d bytes; a scenario has at most 1 MiB", len(source))
 		return found
 	}
 	indicators := 0
-	lines := strings.Split(string(Plain(source)), "\n")
-	within := withinBrackets(lines)
+	lines := strings.Split(string(NormalizeText(source)), "\n")
+	within := linesInsideBrackets(lines)
 	for i, line := range lines {
 		line = strings.TrimSuffix(line, "\r")
 		indicators += countIndicators(line)
 		if within[i] {
-			line = PlainSpaces(line)
+			line = NormalizeSpaces(line)
 		}
-		found.scanLine(line, Place{i + 1, 1})
-		if found.tooMany() {
+		found.scanLine(line, Position{i + 1, 1})
+		if found.hasTooMany() {
 			return found
 		}
 	}
 	if indicators > maxIndicators {
-		found.add(top(), "the file has %d brackets, commas and other indicators; a scenario has at most %d", indicators, maxIndicators)
+		found.add(startOfFile(), "the file has %d brackets, commas and other indicators; a scenario has at most %d", indicators, maxIndicators)
 	}
 	return found
 }
@@ -80,12 +80,13 @@ func countIndicators(line string) int {
 	return count
 }
 
-// scanLine reports the first thing in a line that no file may contain.
-func (found *problems) scanLine(line string, at Place) {
+// scanLine reports the first tab in the indentation, invalid UTF-8 sequence or control character in
+// a line.
+func (p *problemList) scanLine(line string, at Position) {
 	content := strings.TrimLeft(line, " \t")
 	if i := strings.IndexByte(line[:len(line)-len(content)], '\t'); i >= 0 && content != "" {
 		at.Column += i
-		found.add(at, "a tab in the indentation; use spaces, as YAML allows no tabs there")
+		p.add(at, "a tab in the indentation; use spaces, as YAML allows no tabs there")
 		return
 	}
 	column := 0
@@ -93,30 +94,30 @@ func (found *problems) scanLine(line string, at Place) {
 		column++
 		if c == utf8.RuneError && !strings.HasPrefix(line[i:], "\uFFFD") {
 			at.Column = column
-			found.add(at, "this is not UTF-8 text; save the file as UTF-8")
+			p.add(at, "this is not UTF-8 text; save the file as UTF-8")
 			return
 		}
 		if c < ' ' && c != '\t' || c == 0x7f {
 			at.Column = column
-			found.add(at, "the control character U+%04X; remove it", c)
+			p.add(at, "the control character U+%04X; remove it", c)
 			return
 		}
 	}
 }
 
-// A loader turns the YAML library's syntax tree into nodes.
+// A loader converts the YAML library's syntax tree into Nodes.
 type loader struct {
-	problems
-	secret bool // the library's messages may quote a password
+	problemList
+	hasSecrets bool // strip quoted source text from errors, as it may be a password
 }
 
-// load parses within the limits. A panic of the library is a problem of the
-// file, as its bugs show only in files that are broken.
+// load parses source within the size limits. A panic in the YAML library is reported as a problem
+// with the file, because only malformed files trigger the library's bugs.
 func (l *loader) load(source string) (root *Node) {
 	defer func() {
-		if caught := recover(); caught != nil {
+		if recovered := recover(); recovered != nil {
 			root = nil
-			l.add(top(), "the YAML parser cannot read this; it stopped with: %v", caught)
+			l.add(startOfFile(), "the YAML parser cannot read this; it stopped with: %v", recovered)
 		}
 	}()
 	tokens := lexer.Tokenize(source)
@@ -125,45 +126,44 @@ func (l *loader) load(source string) (root *Node) {
 	}
 	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
-		l.syntaxProblem(err)
+		l.reportSyntaxError(err)
 		return nil
 	}
 	for _, document := range file.Docs {
 		if document.Body != nil {
-			return l.node(document.Body)
+			return l.convertNode(document.Body)
 		}
 	}
-	return &Node{Kind: Empty, Place: top()}
+	return &Node{Kind: Empty, Position: startOfFile()}
 }
 
-func top() Place { return Place{1, 1} }
+func startOfFile() Position { return Position{1, 1} }
 
-func placeOf(tk *token.Token) Place {
+func tokenPosition(tk *token.Token) Position {
 	if tk == nil || tk.Position == nil {
-		return top()
+		return startOfFile()
 	}
-	return Place{max(1, tk.Position.Line), max(1, tk.Position.Column)}
+	return Position{max(1, tk.Position.Line), max(1, tk.Position.Column)}
 }
 
-func (l *loader) syntaxProblem(err error) {
-	var located yaml.Error
-	if !errors.As(err, &located) {
-		l.add(top(), "this is not YAML: %v", err)
+func (l *loader) reportSyntaxError(err error) {
+	var yamlErr yaml.Error
+	if !errors.As(err, &yamlErr) {
+		l.add(startOfFile(), "this is not YAML: %v", err)
 		return
 	}
-	at, message := placeOf(located.GetToken()), located.GetMessage()
-	if l.secret {
+	at, message := tokenPosition(yamlErr.GetToken()), yamlErr.GetMessage()
+	if l.hasSecrets {
 		message, _, _ = strings.Cut(message, `"`)
-		message, _, _ = strings.Cut(message, " character '") // of an unknown escape
+		message, _, _ = strings.Cut(message, " character '") // drop the character of an unknown escape sequence
 		message = strings.TrimRight(message, ": ")
 	}
 	l.add(at, "this is not YAML: %s; %s", message, syntaxHint(message))
 }
 
-// syntaxHint says what is likely to be right where the YAML library only says
-// what is wrong.
+// syntaxHint returns a likely fix for a syntax error message from the YAML library.
 func syntaxHint(message string) string {
-	for _, known := range []struct{ part, hint string }{
+	for _, known := range []struct{ substring, hint string }{
 		{"mapping value is not allowed", "indent the keys of one map alike, and quote a text that has \": \" in it"},
 		{"',' or '}' must be specified", "a { before this is not closed, or a comma is missing"},
 		{"flow mapping end token", "close the { with }"},
@@ -175,157 +175,157 @@ func syntaxHint(message string) string {
 		{"'`' is a reserved character", "remove the lines with ```, which belong to Markdown"},
 		{"is a reserved character", "quote a text that begins so"},
 	} {
-		if strings.Contains(message, known.part) {
+		if strings.Contains(message, known.substring) {
 			return known.hint
 		}
 	}
 	return "look at the indentation, brackets and quotes here and in the line before"
 }
 
-// checkTokens refuses what the language does without and what the parser takes
-// too long for.
+// checkTokens rejects YAML features that scenarios do not support, and input that would take too
+// long to parse. It reports whether the tokens are acceptable.
 func (l *loader) checkTokens(tokens token.Tokens) bool {
-	before := len(l.problems)
-	c := tokenCheck{l: l}
+	before := len(l.problemList)
+	c := tokenChecker{loader: l}
 	for i, tk := range tokens {
 		if i >= maxTokens {
-			l.add(placeOf(tk), "more than %d words and signs; a scenario has fewer", maxTokens)
+			l.add(tokenPosition(tk), "more than %d words and signs; a scenario has fewer", maxTokens)
 			return false
 		}
-		c.token(tk)
-		if c.stop || l.tooMany() {
+		c.checkToken(tk)
+		if c.aborted || l.hasTooMany() {
 			return false
 		}
 	}
-	return len(l.problems) == before
+	return len(l.problemList) == before
 }
 
-// tokenCheck follows the nesting of a file from token to token.
-type tokenCheck struct {
-	l         *loader
-	flow      []flowLevel  // brackets open
-	blocks    []blockLevel // block maps and lists open, by column
-	documents int
-	ended     bool // the document's explicit end was seen
-	content   bool // anything but comments and directives seen
-	directive int  // line of the last directive
-	empty     int
-	stop      bool // a limit is exceeded, nothing more is read
+// tokenChecker tracks the nesting of a file token by token, to enforce the limits.
+type tokenChecker struct {
+	loader          *loader
+	flowLevels      []flowLevel  // currently open brackets
+	blockLevels     []blockLevel // currently open block maps and lists, by column
+	documentCount   int
+	sawDocumentEnd  bool // the document end marker (...) was seen
+	sawContent      bool // a token other than a comment or directive was seen
+	directiveLine   int  // line of the last directive
+	emptyValueCount int
+	aborted         bool // a limit was exceeded, so checking stops
 }
 
-type blockLevel struct{ column, keys int }
+type blockLevel struct{ column, keyCount int }
 
-// flowLevel is an open bracket: whether it is a map's, and whether its present
-// entry has a colon.
-type flowLevel struct{ isMap, colon bool }
+// flowLevel describes an open bracket: whether it opens a map, and whether its current entry has a
+// colon.
+type flowLevel struct{ isMap, hasColon bool }
 
-func (c *tokenCheck) token(tk *token.Token) {
-	if c.ended && tk.Type != token.CommentType && tk.Type != token.DocumentEndType {
-		c.secondDocument(tk)
+func (c *tokenChecker) checkToken(tk *token.Token) {
+	if c.sawDocumentEnd && tk.Type != token.CommentType && tk.Type != token.DocumentEndType {
+		c.rejectSecondDocument(tk)
 		return
 	}
 	switch tk.Type { //nolint:exhaustive // only these matter here
 	case token.AnchorType, token.AliasType:
-		c.refuse(tk, "anchors and aliases (& and *) are not part of the scenario language; write the value out, or quote a text that begins so")
+		c.reject(tk, "anchors and aliases (& and *) are not part of the scenario language; write the value out, or quote a text that begins so")
 	case token.TagType:
-		c.refuse(tk, "tags (!) are not part of the scenario language; quote a text that begins so")
+		c.reject(tk, "tags (!) are not part of the scenario language; quote a text that begins so")
 	case token.MergeKeyType:
-		c.refuse(tk, "merge keys (<<) are not part of the scenario language; write the entries out")
+		c.reject(tk, "merge keys (<<) are not part of the scenario language; write the entries out")
 	case token.MappingKeyType:
-		c.refuse(tk, "complex keys (?) are not part of the scenario language; write key: value")
+		c.reject(tk, "complex keys (?) are not part of the scenario language; write key: value")
 	case token.DirectiveType:
-		c.refuse(tk, "directives (%%) are not part of the scenario language; remove the line")
-		c.directive = tk.Position.Line
+		c.reject(tk, "directives (%%) are not part of the scenario language; remove the line")
+		c.directiveLine = tk.Position.Line
 	case token.DocumentHeaderType:
-		c.documents++
-		if c.documents > 1 || c.content {
-			c.secondDocument(tk)
+		c.documentCount++
+		if c.documentCount > 1 || c.sawContent {
+			c.rejectSecondDocument(tk)
 		}
 	case token.DocumentEndType:
-		c.ended = true
+		c.sawDocumentEnd = true
 	case token.SequenceStartType, token.MappingStartType:
-		c.flow = append(c.flow, flowLevel{isMap: tk.Type == token.MappingStartType})
+		c.flowLevels = append(c.flowLevels, flowLevel{isMap: tk.Type == token.MappingStartType})
 	case token.CollectEntryType:
 		c.endEntry(tk)
 	case token.SequenceEndType, token.MappingEndType:
 		c.endEntry(tk)
-		c.flow = c.flow[:max(0, len(c.flow)-1)]
+		c.flowLevels = c.flowLevels[:max(0, len(c.flowLevels)-1)]
 	case token.SequenceEntryType:
-		c.open(tk.Position.Column, tk)
-		c.countEmpty(tk)
+		c.enterBlock(tk.Position.Column, tk)
+		c.checkForEmptyValue(tk)
 	case token.MappingValueType:
-		c.key(tk)
-		c.countEmpty(tk)
+		c.checkKey(tk)
+		c.checkForEmptyValue(tk)
 	}
-	c.content = c.content || tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directive
-	if len(c.flow)+len(c.blocks) > maxNesting && !c.stop {
-		c.refuse(tk, "more than %d levels of nesting; a scenario needs fewer than ten", maxNesting)
-		c.stop = true
+	c.sawContent = c.sawContent || tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directiveLine
+	if len(c.flowLevels)+len(c.blockLevels) > maxNesting && !c.aborted {
+		c.reject(tk, "more than %d levels of nesting; a scenario needs fewer than ten", maxNesting)
+		c.aborted = true
 	}
 }
 
-func (c *tokenCheck) secondDocument(tk *token.Token) {
-	c.refuse(tk, "a second document begins here; a file holds one scenario")
-	c.stop = true
+func (c *tokenChecker) rejectSecondDocument(tk *token.Token) {
+	c.reject(tk, "a second document begins here; a file holds one scenario")
+	c.aborted = true
 }
 
-func (c *tokenCheck) refuse(tk *token.Token, format string, args ...any) {
-	c.l.add(placeOf(tk), format, args...)
+func (c *tokenChecker) reject(tk *token.Token, format string, args ...any) {
+	c.loader.add(tokenPosition(tk), format, args...)
 }
 
-// key sees the colon after a key.
-func (c *tokenCheck) key(colon *token.Token) {
+// checkKey checks the length and nesting of the key that precedes a colon.
+func (c *tokenChecker) checkKey(colon *token.Token) {
 	key := colon.Prev
 	if key == nil {
 		return
 	}
 	if len(key.Value) > maxKeyLength {
-		c.refuse(key, "a key of %d characters; the longest has %d", len(key.Value), maxKeyLength)
-		c.stop = true
+		c.reject(key, "a key of %d characters; the longest has %d", len(key.Value), maxKeyLength)
+		c.aborted = true
 	}
-	if len(c.flow) == 0 {
-		c.open(key.Position.Column, key)
+	if len(c.flowLevels) == 0 {
+		c.enterBlock(key.Position.Column, key)
 	} else {
-		c.flow[len(c.flow)-1].colon = true
+		c.flowLevels[len(c.flowLevels)-1].hasColon = true
 	}
 }
 
-// endEntry sees the end of an entry in brackets. One of a map without a colon is
-// a key without a value.
-func (c *tokenCheck) endEntry(tk *token.Token) {
-	if len(c.flow) == 0 {
+// endEntry handles the end of an entry inside brackets. A map entry without a colon counts as a key
+// without a value.
+func (c *tokenChecker) endEntry(tk *token.Token) {
+	if len(c.flowLevels) == 0 {
 		return
 	}
-	top := &c.flow[len(c.flow)-1]
-	if top.isMap && !top.colon && tk.Type == token.CollectEntryType {
-		c.noteEmpty(tk)
+	top := &c.flowLevels[len(c.flowLevels)-1]
+	if top.isMap && !top.hasColon && tk.Type == token.CollectEntryType {
+		c.recordEmptyValue(tk)
 	}
-	top.colon = false
+	top.hasColon = false
 }
 
-// open notes a block key or a list entry in this column.
-func (c *tokenCheck) open(column int, tk *token.Token) {
-	for len(c.blocks) > 0 && c.blocks[len(c.blocks)-1].column > column {
-		c.blocks = c.blocks[:len(c.blocks)-1]
+// enterBlock records a block map key or a list entry that starts in the given column.
+func (c *tokenChecker) enterBlock(column int, tk *token.Token) {
+	for len(c.blockLevels) > 0 && c.blockLevels[len(c.blockLevels)-1].column > column {
+		c.blockLevels = c.blockLevels[:len(c.blockLevels)-1]
 	}
-	if len(c.blocks) == 0 || c.blocks[len(c.blocks)-1].column < column {
-		c.blocks = append(c.blocks, blockLevel{column: column})
+	if len(c.blockLevels) == 0 || c.blockLevels[len(c.blockLevels)-1].column < column {
+		c.blockLevels = append(c.blockLevels, blockLevel{column: column})
 	}
 	if tk.Type == token.SequenceEntryType {
 		return
 	}
-	top := &c.blocks[len(c.blocks)-1]
-	top.keys++
-	if top.keys > maxBlockKeys {
-		c.refuse(tk, "a map with more than %d keys; no part of a scenario has so many", maxBlockKeys)
-		c.stop = true
+	top := &c.blockLevels[len(c.blockLevels)-1]
+	top.keyCount++
+	if top.keyCount > maxBlockKeys {
+		c.reject(tk, "a map with more than %d keys; no part of a scenario has so many", maxBlockKeys)
+		c.aborted = true
 	}
 }
 
-// countEmpty bounds the values that are not there, for each of which the parser
-// moves all tokens that follow. tk is the dash or the colon before a value; a value
-// in a line below stands further right than the dash or the key, outside of brackets.
-func (c *tokenCheck) countEmpty(tk *token.Token) {
+// checkForEmptyValue limits the number of omitted values, because the parser shifts all following
+// tokens for each of them. tk is the dash or colon before a value. Outside brackets, a value on a
+// later line must be indented further than its dash or key.
+func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
 	next, column := tk.Next, tk.Position.Column
 	if tk.Type == token.MappingValueType && tk.Prev != nil {
 		column = tk.Prev.Position.Column
@@ -339,39 +339,40 @@ func (c *tokenCheck) countEmpty(tk *token.Token) {
 	switch next.Type { //nolint:exhaustive // only what cannot begin a value on the same level
 	case token.CollectEntryType, token.MappingEndType, token.SequenceEndType, token.MappingValueType:
 	default:
-		list := next.Type == token.SequenceEntryType && tk.Type == token.MappingValueType && next.Position.Column == column
-		if len(c.flow) > 0 || list || next.Position.Line == tk.Position.Line || next.Position.Column > column {
+		isNestedList := next.Type == token.SequenceEntryType && tk.Type == token.MappingValueType && next.Position.Column == column
+		if len(c.flowLevels) > 0 || isNestedList || next.Position.Line == tk.Position.Line || next.Position.Column > column {
 			return
 		}
 	}
-	c.noteEmpty(tk)
+	c.recordEmptyValue(tk)
 }
 
-func (c *tokenCheck) noteEmpty(tk *token.Token) {
-	c.empty++
-	if c.empty > maxEmpty {
-		c.refuse(tk, "more than %d keys and entries without a value; a scenario has none", maxEmpty)
-		c.stop = true
+func (c *tokenChecker) recordEmptyValue(tk *token.Token) {
+	c.emptyValueCount++
+	if c.emptyValueCount > maxEmptyValues {
+		c.reject(tk, "more than %d keys and entries without a value; a scenario has none", maxEmptyValues)
+		c.aborted = true
 	}
 }
 
-// node converts one value. What checkTokens refused cannot come up here.
-func (l *loader) node(from ast.Node) *Node {
-	n := &Node{Place: placeOf(from.GetToken())}
+// convertNode converts one value of the syntax tree. Constructs that checkTokens rejects cannot
+// occur here.
+func (l *loader) convertNode(from ast.Node) *Node {
+	n := &Node{Position: tokenPosition(from.GetToken())}
 	switch from := from.(type) {
 	case *ast.MappingNode:
 		n.Kind = Map
-		l.entries(n, from.Values)
+		l.convertEntries(n, from.Values)
 		if from.Start != nil && from.IsFlowStyle {
-			n.Place = placeOf(from.Start)
+			n.Position = tokenPosition(from.Start)
 		}
 	case *ast.MappingValueNode:
 		n.Kind = Map
-		l.entries(n, []*ast.MappingValueNode{from})
+		l.convertEntries(n, []*ast.MappingValueNode{from})
 	case *ast.SequenceNode:
-		n.Kind, n.Place = List, placeOf(from.Start)
+		n.Kind, n.Position = List, tokenPosition(from.Start)
 		for _, item := range from.Values {
-			n.Items = append(n.Items, l.node(item))
+			n.Items = append(n.Items, l.convertNode(item))
 		}
 	case *ast.NullNode:
 		n.Kind = Empty
@@ -388,32 +389,32 @@ func (l *loader) node(from ast.Node) *Node {
 		n.Kind, n.Text = Scalar, from.GetToken().Value
 	default:
 		n.Kind = Empty
-		l.add(n.Place, "%s is not part of the scenario language", strings.ToLower(from.Type().String()))
+		l.add(n.Position, "%s is not part of the scenario language", strings.ToLower(from.Type().String()))
 	}
 	return n
 }
 
-// entries converts the entries of a map and reports the keys that come twice.
-func (l *loader) entries(n *Node, values []*ast.MappingValueNode) {
+// convertEntries converts the entries of a map and reports duplicate keys.
+func (l *loader) convertEntries(n *Node, values []*ast.MappingValueNode) {
 	if len(values) > 0 && values[0].Key != nil {
-		n.Place = placeOf(values[0].Key.GetToken())
+		n.Position = tokenPosition(values[0].Key.GetToken())
 	}
-	first := make(map[string]Place, len(values))
+	first := make(map[string]Position, len(values))
 	for _, v := range values {
 		tk := v.Key.GetToken()
-		e := Entry{Key: tk.Value, Place: placeOf(tk), Value: l.node(v.Value)}
+		e := Entry{Key: tk.Value, Position: tokenPosition(tk), Value: l.convertNode(v.Value)}
 		if e.Value.Kind == Empty {
-			e.Value.Place = e.Place // nothing has no place of its own
+			e.Value.Position = e.Position // an empty value uses the position of its key
 		}
-		if before, again := first[e.Key]; again {
+		if firstPosition, isDuplicate := first[e.Key]; isDuplicate {
 			where := ""
-			if before.Line != e.Line {
-				where = fmt.Sprintf(", first in line %d", before.Line)
+			if firstPosition.Line != e.Line {
+				where = fmt.Sprintf(", first in line %d", firstPosition.Line)
 			}
-			l.add(e.Place, "%s is given twice%s; keep one", e.Key, where)
+			l.add(e.Position, "%s is given twice%s; keep one", e.Key, where)
 			continue
 		}
-		first[e.Key] = e.Place
+		first[e.Key] = e.Position
 		n.Entries = append(n.Entries, e)
 	}
 }

@@ -6,10 +6,11 @@ import (
 	"testing"
 )
 
-// TestValuesBelowTheirKeys: a file may have any number of maps and lists in blocks; what has no value is bounded.
-func TestValuesBelowTheirKeys(t *testing.T) {
+// A file may have any number of nested block maps and lists. Only the number of entries without a
+// value is limited.
+func TestOnlyEmptyValuesCountTowardLimit(t *testing.T) {
 	t.Parallel()
-	for entry, refused := range map[string]bool{
+	for entry, wantRejected := range map[string]bool{
 		"- metadata:\n    name: n%d\n":                            false,
 		"- metadata: # a comment\n    # another\n    name: n%d\n": false,
 		"- long-name-of-a-list:\n  - n%d\n":                       false,
@@ -21,14 +22,14 @@ func TestValuesBelowTheirKeys(t *testing.T) {
 		"-\n- n%d\n":                                              true,
 	} {
 		var source strings.Builder
-		for i := range maxEmpty + 1 {
+		for i := range maxEmptyValues + 1 {
 			fmt.Fprintf(&source, entry, i)
 		}
 		root, problems := Read([]byte(source.String()), false)
 		switch {
-		case refused && (len(problems) != 1 || !strings.Contains(problems[0].Message, "more than 1000 keys and entries without a value")):
+		case wantRejected && (len(problems) != 1 || !strings.Contains(problems[0].Message, "more than 1000 keys and entries without a value")):
 			t.Errorf("%q: %v", entry, problems)
-		case !refused && (len(problems) > 0 || len(root.Items) != maxEmpty+1):
+		case !wantRejected && (len(problems) > 0 || len(root.Items) != maxEmptyValues+1):
 			t.Errorf("%q: %v", entry, problems)
 		}
 	}

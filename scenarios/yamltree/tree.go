@@ -2,38 +2,38 @@ package yamltree
 
 import "fmt"
 
-// A Kind is what stands at a place of a file.
+// A Kind is the type of a YAML value.
 type Kind uint8
 
-// Kinds of values.
+// Kinds of YAML values.
 const (
-	Empty  Kind = iota + 1 // nothing, ~ or null
-	Scalar                 // text, a number, true
+	Empty  Kind = iota + 1 // no value, ~ or null
+	Scalar                 // a string, number or boolean
 	List
 	Map
 )
 
-// A Place is where something stands, counted from 1.
-type Place struct{ Line, Column int }
+// A Position is a line and column in a file, both starting at 1.
+type Position struct{ Line, Column int }
 
-// A Node is a value with its place. Text is as written, without quotes.
+// A Node is a YAML value with its position. Text holds a scalar as written, without quotes.
 type Node struct {
 	Kind Kind
-	Place
+	Position
 	Text    string
-	Quoted  bool // 'text' or "text" or a block of text: never a number or a flag
+	Quoted  bool // a quoted or block string, which is never a number or boolean
 	Items   []*Node
 	Entries []Entry
 }
 
-// An Entry is a key of a map and its value.
+// An Entry is a key-value pair of a map.
 type Entry struct {
 	Key string
-	Place
+	Position
 	Value *Node
 }
 
-// Get is the value of a key; nil: there is none.
+// Get returns the value for key, or nil if there is none.
 func (n *Node) Get(key string) *Node {
 	if n == nil {
 		return nil
@@ -46,19 +46,20 @@ func (n *Node) Get(key string) *Node {
 	return nil
 }
 
-// A Problem is what is wrong at a place, and what would be right.
+// A Problem is an error at a position in the file. Its message includes the correction.
 type Problem struct {
-	Place
+	Position
 	Message string
 }
 
-// maxProblems is how many are looked for: nobody reads on after that.
+// maxProblems is the number of problems after which checking stops, because a longer list is not
+// useful.
 const maxProblems = 100
 
-type problems []Problem
+type problemList []Problem
 
-func (p *problems) add(at Place, format string, args ...any) {
+func (p *problemList) add(at Position, format string, args ...any) {
 	*p = append(*p, Problem{at, fmt.Sprintf(format, args...)})
 }
 
-func (p *problems) tooMany() bool { return len(*p) > maxProblems }
+func (p *problemList) hasTooMany() bool { return len(*p) > maxProblems }

@@ -14,7 +14,7 @@ import (
 
 // An Error is a panic or a broken invariant.
 type Error struct {
-	Summary string // one line
+	Summary string // a one-line description
 	Details string // a stack trace, or the events before the failure; may be empty
 }
 
@@ -26,8 +26,8 @@ func Errorf(format string, args ...any) error {
 	return &Error{Summary: fmt.Sprintf(format, args...)}
 }
 
-// FromPanic describes a value that recover returned. It must be called by the deferred function
-// that recovered, while the stack of the panic is still available.
+// FromPanic converts a value returned by recover into an Error. It must be called by the deferred
+// function that recovered, while the stack of the panic is still available.
 func FromPanic(value any) *Error {
 	if forwarded, ok := value.(*Error); ok {
 		return forwarded
@@ -62,18 +62,19 @@ func Catch(work func() error) (err error) {
 	return work()
 }
 
-// A WaitGroup is a sync.WaitGroup whose Wait repeats the first panic of its goroutines.
+// A WaitGroup is like a sync.WaitGroup, but its Wait method re-raises the first panic of its
+// goroutines.
 type WaitGroup struct {
-	group sync.WaitGroup
-	once  sync.Once
-	first error
+	group      sync.WaitGroup
+	once       sync.Once
+	firstPanic error
 }
 
 // Go calls work in a new goroutine.
 func (g *WaitGroup) Go(work func()) {
 	g.group.Go(func() {
 		if err := Catch(func() error { work(); return nil }); err != nil {
-			g.once.Do(func() { g.first = err })
+			g.once.Do(func() { g.firstPanic = err })
 		}
 	})
 }
@@ -81,7 +82,7 @@ func (g *WaitGroup) Go(work func()) {
 // Wait returns when all goroutines have ended. It panics with an *Error if one of them panicked.
 func (g *WaitGroup) Wait() {
 	g.group.Wait()
-	if g.first != nil {
-		panic(g.first)
+	if g.firstPanic != nil {
+		panic(g.firstPanic)
 	}
 }

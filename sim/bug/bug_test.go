@@ -11,7 +11,7 @@ import (
 
 func readPastTheEnd(values []int) int { return values[len(values)] }
 
-func TestAPanicInAGoroutineReachesTheCallerWithItsLocation(t *testing.T) {
+func TestGoroutinePanicReachesCallerWithLocation(t *testing.T) {
 	finished := false
 	err := bug.Catch(func() error {
 		var group bug.WaitGroup
@@ -32,7 +32,7 @@ func TestAPanicInAGoroutineReachesTheCallerWithItsLocation(t *testing.T) {
 	}
 }
 
-func TestAnOrdinaryErrorIsNotABug(t *testing.T) {
+func TestCatchReturnsOrdinaryErrorUnchanged(t *testing.T) {
 	ordinary := errors.New("no such file")
 	err := bug.Catch(func() error { return ordinary })
 	if _, isBug := errors.AsType[*bug.Error](err); isBug || !errors.Is(err, ordinary) {

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// TestDurations compares quantiles of 100,000 draws with those of the law: the
-// share of draws at or below the q-quantile has the standard deviation
-// √(q(1−q)/n); five are allowed.
-func TestDurations(t *testing.T) {
+// The test compares the quantiles of 100,000 draws with those of the distribution. The fraction of
+// draws at or below the q-quantile has a standard deviation of √(q(1−q)/n), and the tolerance is
+// five standard deviations.
+func TestDurationQuantilesMatchDistribution(t *testing.T) {
 	const n = 100_000
 	for _, c := range []struct {
 		name      string
@@ -49,7 +49,7 @@ func TestDurations(t *testing.T) {
 	}
 }
 
-func TestDurationsAtTheirEnds(t *testing.T) {
+func TestDurationEdgeCases(t *testing.T) {
 	s := New(1, "durations", "ends")
 	for range 1000 {
 		if d := s.ExpDuration(0); d != 0 {
@@ -92,15 +92,15 @@ func BenchmarkDraws(b *testing.B) {
 			for range b.N {
 				sum += c.draw(&s)
 			}
-			if sum == 1<<63-25 { // keeps the draws from being optimised away
+			if sum == 1<<63-25 { // keeps the compiler from optimizing the draws away
 				b.Log(sum)
 			}
 		})
 	}
 }
 
-// TestLognormalSigma: with σ and the mean of the logarithm ln m − σ²/2, a lognormal
-// law has its 99th percentile where it was asked for, up to rounding.
+// A lognormal distribution with the returned σ and a log-mean of ln m − σ²/2 has the requested 99th
+// percentile, up to rounding.
 func TestLognormalSigma(t *testing.T) {
 	for _, p99 := range []float64{1, 1.5, 4, 14.9} {
 		sigma := LognormalSigma(1, p99)

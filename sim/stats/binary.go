@@ -7,11 +7,11 @@ import (
 	"slices"
 )
 
-// errDamaged is what UnmarshalBinary says of bytes that MarshalBinary did not write.
-var errDamaged = errors.New("a sketch is damaged")
+// errCorruptSketch is returned by UnmarshalBinary for data that MarshalBinary cannot have produced.
+var errCorruptSketch = errors.New("a sketch is damaged")
 
-// MarshalBinary implements encoding.BinaryMarshaler. What UnmarshalBinary makes of the bytes is
-// an equal sketch, to the last integer.
+// MarshalBinary implements encoding.BinaryMarshaler. The encoding is lossless: UnmarshalBinary
+// restores an equal sketch.
 func (s *Sketch) MarshalBinary() ([]byte, error) {
 	c := s.Compact()
 	out := make([]byte, 0, 5*binary.MaxVarintLen64+len(c.packed))
@@ -21,44 +21,45 @@ func (s *Sketch) MarshalBinary() ([]byte, error) {
 	return append(out, c.packed...), nil
 }
 
-// UnmarshalBinary implements encoding.BinaryUnmarshaler. It leaves s as it is if the bytes are no
-// sketch.
-func (s *Sketch) UnmarshalBinary(from []byte) error {
-	var head [5]uint64
-	for i := range head {
-		v, n := binary.Uvarint(from)
+// UnmarshalBinary implements encoding.BinaryUnmarshaler. It leaves s unchanged if data is not a
+// valid sketch.
+func (s *Sketch) UnmarshalBinary(data []byte) error {
+	var header [5]uint64
+	for i := range header {
+		v, n := binary.Uvarint(data)
 		if n <= 0 {
-			return errDamaged
+			return errCorruptSketch
 		}
-		head[i], from = v, from[n:]
+		header[i], data = v, data[n:]
 	}
-	read := Sketch{count: head[0], sumHigh: head[1], sumLow: head[2], min: int64(head[3]), max: int64(head[4])}
-	if !read.has(from) {
-		return errDamaged
+	decoded := Sketch{count: header[0], sumHigh: header[1], sumLow: header[2], min: int64(header[3]), max: int64(header[4])}
+	if !decoded.isConsistentWith(data) {
+		return errCorruptSketch
 	}
-	if read.count > 0 {
-		read.packed = slices.Clone(from)
+	if decoded.count > 0 {
+		decoded.packed = slices.Clone(data)
 	}
-	*s = read
+	*s = decoded
 	return nil
 }
 
-// has reports whether packed buckets can be those of a sketch with this count, minimum and maximum.
-func (s *Sketch) has(packed []byte) bool {
+// isConsistentWith reports whether the packed buckets match the sketch's count, minimum and
+// maximum.
+func (s *Sketch) isConsistentWith(packed []byte) bool {
 	if s.count == 0 {
 		return len(packed) == 0
 	}
 	if s.min < 0 || s.max < s.min {
 		return false
 	}
-	row, column := place(s.min)
-	first := uint64(cell{row: row, column: column}.position())
-	row, column = place(s.max)
-	last := uint64(cell{row: row, column: column}.position())
+	row, column := bucketIndex(s.min)
+	first := uint64(cell{row: row, column: column}.flatIndex())
+	row, column = bucketIndex(s.max)
+	last := uint64(cell{row: row, column: column}.flatIndex())
 	next, count := uint64(0), uint64(0)
-	for begin := true; len(packed) > 0; begin = false {
+	for isFirst := true; len(packed) > 0; isFirst = false {
 		skipped, n := binary.Uvarint(packed)
-		if n <= 0 || skipped > last || begin && skipped != first {
+		if n <= 0 || skipped > last || isFirst && skipped != first {
 			return false
 		}
 		weight, m := binary.Uvarint(packed[n:])

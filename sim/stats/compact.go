@@ -5,10 +5,9 @@ import (
 	"slices"
 )
 
-// Compact returns an independent copy in little memory: two to four bytes a
-// bucket that is not empty where weights are small, at most twelve. It reads
-// like any Sketch; the first Add or Merge into it unpacks it. The copy of a
-// nil Sketch is empty.
+// Compact returns an independent copy that uses little memory: two to four bytes per non-empty
+// bucket for small weights, and at most twelve. The copy can be read like any Sketch, and the first
+// Add or Merge into it unpacks it. The copy of a nil Sketch is empty.
 func (s *Sketch) Compact() *Sketch {
 	if s.Count() == 0 {
 		return new(Sketch)
@@ -18,7 +17,7 @@ func (s *Sketch) Compact() *Sketch {
 		c.packed, c.rows = slices.Clone(s.packed), nil
 		return &c
 	}
-	var scratch [16 << 10]byte // on the stack, and enough for most: only the copy is allocated
+	var scratch [16 << 10]byte // on the stack and usually large enough, so only the copy is allocated
 	packed, next := scratch[:0], 0
 	for b := range s.cells() {
 		packed = packCell(packed, b, &next)
@@ -29,22 +28,21 @@ func (s *Sketch) Compact() *Sketch {
 	}
 }
 
-// packCell appends the number of buckets skipped since next, and the weight,
-// both in variable length.
-func packCell(to []byte, b cell, next *int) []byte {
-	position := b.position()
-	to = binary.AppendUvarint(to, uint64(position-*next))
+// packCell appends two varints: the number of buckets skipped since next, and the cell's weight.
+func packCell(dst []byte, b cell, next *int) []byte {
+	position := b.flatIndex()
+	dst = binary.AppendUvarint(dst, uint64(position-*next))
 	*next = position + 1
-	return binary.AppendUvarint(to, b.weight)
+	return binary.AppendUvarint(dst, b.weight)
 }
 
-// unpackCells yields what packCell has appended.
-func unpackCells(from []byte, yield func(cell) bool) {
+// unpackCells yields the cells that packCell encoded.
+func unpackCells(src []byte, yield func(cell) bool) {
 	next := 0
-	for len(from) > 0 {
-		skipped, n := binary.Uvarint(from)
-		weight, m := binary.Uvarint(from[n:])
-		from = from[n+m:]
+	for len(src) > 0 {
+		skipped, n := binary.Uvarint(src)
+		weight, m := binary.Uvarint(src[n:])
+		src = src[n+m:]
 		position := next + int(skipped)
 		next = position + 1
 		if !yield(cell{position / subBuckets, position % subBuckets, weight}) {
@@ -53,12 +51,12 @@ func unpackCells(from []byte, yield func(cell) bool) {
 	}
 }
 
-// unpack turns a compact sketch into one that can count.
+// unpack expands a compact sketch so that values can be added to it.
 func (s *Sketch) unpack() {
 	packed := s.packed
 	s.packed = nil
 	unpackCells(packed, func(b cell) bool {
-		s.grow(b.row)
+		s.ensureRow(b.row)
 		s.rows[b.row][b.column] += b.weight
 		return true
 	})

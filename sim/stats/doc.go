@@ -1,3 +1,3 @@
-// Package stats holds the estimators: mergeable sketches, intervals, quantiles
-// and two-sample tests. Every estimate comes with how sure it is.
+// Package stats provides statistical estimators: mergeable sketches, confidence intervals,
+// quantiles and two-sample tests. Every estimate comes with a measure of its uncertainty.
 package stats

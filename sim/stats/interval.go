@@ -7,51 +7,52 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// An Interval encloses a quantity with some confidence, ends included. An end
-// that the data cannot bound is infinite.
+// An Interval is a confidence interval that includes its endpoints. An endpoint that the data
+// cannot bound is infinite.
 type Interval struct{ Low, High float64 }
 
-// Unbounded is what no data, or a single value, says: (−Inf, +Inf).
+// Unbounded returns (−Inf, +Inf), the interval for no data or a single value.
 func Unbounded() Interval { return Interval{math.Inf(-1), math.Inf(1)} }
 
-// Contains reports whether v lies in the interval; no NaN does.
+// Contains reports whether v lies in the interval. It returns false for NaN.
 func (i Interval) Contains(v float64) bool { return i.Low <= v && v <= i.High }
 
-// tail is the probability left out on each side; it panics unless confidence is
-// in (0, 1).
-func tail(confidence float64) float64 {
+// tailProbability returns the probability outside each end of a two-sided interval. It panics
+// unless confidence is in (0, 1).
+func tailProbability(confidence float64) float64 {
 	if !(confidence > 0 && confidence < 1) {
 		panic(fmt.Sprintf("stats: a confidence must lie in (0, 1), got %g", confidence))
 	}
 	return (1 - confidence) / 2
 }
 
-// StudentT is the point of Student's law with nu degrees of freedom above which
-// lies probability p.
-func StudentT(nu int, p float64) float64 {
+// StudentTCriticalValue returns the value that Student's t-distribution with nu degrees of freedom
+// exceeds with probability p.
+func StudentTCriticalValue(nu int, p float64) float64 {
 	return -distuv.StudentsT{Mu: 0, Sigma: 1, Nu: float64(nu)}.Quantile(p)
 }
 
-// A Student makes intervals by Student's t and remembers the points that it needed, which take
-// far longer to find than the rest: for who has many of them of about equally many values.
-type Student struct {
-	p      float64
-	points map[int]float64 // by degrees of freedom
+// An IntervalCalculator computes Student's t confidence intervals and caches the critical values,
+// which are by far the most expensive part. Use it to compute many intervals from samples of
+// similar size.
+type IntervalCalculator struct {
+	tailProb       float64
+	criticalValues map[int]float64 // keyed by degrees of freedom
 }
 
-func (s *Student) half(n int, p, deviation float64) float64 {
-	if s.points == nil || s.p != p {
-		*s = Student{p, map[int]float64{}}
+func (c *IntervalCalculator) halfWidth(n int, p, standardError float64) float64 {
+	if c.criticalValues == nil || c.tailProb != p {
+		*c = IntervalCalculator{p, map[int]float64{}}
 	}
-	point, known := s.points[n-1]
-	if !known {
-		point = StudentT(n-1, p)
-		s.points[n-1] = point
+	critical, ok := c.criticalValues[n-1]
+	if !ok {
+		critical = StudentTCriticalValue(n-1, p)
+		c.criticalValues[n-1] = critical
 	}
-	return point * deviation
+	return critical * standardError
 }
 
-// mean is the arithmetic mean, NaN of nothing.
+// mean returns the arithmetic mean, or NaN for an empty slice.
 func mean(values []float64) float64 {
 	sum := 0.0
 	for _, v := range values {
@@ -60,18 +61,18 @@ func mean(values []float64) float64 {
 	return sum / float64(len(values))
 }
 
-// MeanInterval encloses the mean of the law that independent values were drawn
-// from, by Student's t with n−1 degrees of freedom: exact for a normal law, and
-// good for others when n is some dozens and the tails are not heavy. Unbounded
-// for fewer than two values: one value says nothing of its own error. Equal
-// values give an interval without width.
+// MeanInterval returns a confidence interval for the mean of independent values, using Student's t
+// with n−1 degrees of freedom. It is exact for a normal distribution, and a good approximation for
+// others if there are a few dozen values and the tails are not heavy. With fewer than two values
+// the error cannot be estimated, and the interval is unbounded. Equal values yield an interval of
+// zero width.
 func MeanInterval(values []float64, confidence float64) Interval {
-	return new(Student).MeanInterval(values, confidence)
+	return new(IntervalCalculator).MeanInterval(values, confidence)
 }
 
-// MeanInterval is the function of that name.
-func (s *Student) MeanInterval(values []float64, confidence float64) Interval {
-	p := tail(confidence)
+// MeanInterval is like the package-level MeanInterval, but reuses cached critical values.
+func (c *IntervalCalculator) MeanInterval(values []float64, confidence float64) Interval {
+	p := tailProbability(confidence)
 	if len(values) < 2 {
 		return Unbounded()
 	}
@@ -80,41 +81,40 @@ func (s *Student) MeanInterval(values []float64, confidence float64) Interval {
 	for _, v := range values {
 		squares += float64((v - m) * (v - m))
 	}
-	if squares == 0 { // as of most counts: the search for Student's point would be in vain
+	if squares == 0 { // common for counts; skip the expensive critical value
 		return Interval{m, m}
 	}
 	n := float64(len(values))
-	half := s.half(len(values), p, math.Sqrt(squares/(n-1)/n))
-	return Interval{m - half, m + half}
+	halfWidth := c.halfWidth(len(values), p, math.Sqrt(squares/(n-1)/n))
+	return Interval{m - halfWidth, m + halfWidth}
 }
 
-// RatioInterval encloses the ratio of the means of two quantities that are
-// observed together, once a replication: Σ numerators / Σ denominators. It
-// takes the residuals numerator − ratio × denominator to have mean 0 (delta
-// method) and Student's t with n−1 degrees of freedom. The pairs must be
-// independent of each other. It panics if the lengths differ.
+// RatioInterval returns a confidence interval for Σ numerators / Σ denominators, where each pair is
+// observed in one replication. It treats the residuals numerator − ratio × denominator as having
+// mean 0 (the delta method), and uses Student's t with n−1 degrees of freedom. The pairs must be
+// independent. It panics if the lengths differ.
 //
-// Unbounded for fewer than two pairs, or if the denominators sum to 0. The ends
-// are not cut to [0, 1]. If the residuals are all 0, as those of a loss that
-// never came up, the interval has no width and says nothing: see UpperBound.
+// The interval is unbounded if there are fewer than two pairs or the denominators sum to 0. It is
+// not clamped to [0, 1]. If all residuals are 0, as for a loss that never occurred, the interval
+// has zero width and is uninformative; see ZeroEventUpperBound.
 //
 // Source: Cochran, Sampling Techniques, 3rd edition (1977), section 6.4.
 func RatioInterval(numerators, denominators []float64, confidence float64) Interval {
-	return new(Student).RatioInterval(numerators, denominators, confidence)
+	return new(IntervalCalculator).RatioInterval(numerators, denominators, confidence)
 }
 
-// RatioInterval is the function of that name.
-func (s *Student) RatioInterval(numerators, denominators []float64, confidence float64) Interval {
+// RatioInterval is like the package-level RatioInterval, but reuses cached critical values.
+func (c *IntervalCalculator) RatioInterval(numerators, denominators []float64, confidence float64) Interval {
 	if len(numerators) != len(denominators) {
 		panic(fmt.Sprintf("stats: RatioInterval of %d numerators and %d denominators", len(numerators), len(denominators)))
 	}
-	p := tail(confidence)
+	p := tailProbability(confidence)
 	n := float64(len(numerators))
-	below := mean(denominators)
-	if n < 2 || below == 0 {
+	meanDenominator := mean(denominators)
+	if n < 2 || meanDenominator == 0 {
 		return Unbounded()
 	}
-	ratio := mean(numerators) / below
+	ratio := mean(numerators) / meanDenominator
 	squares := 0.0
 	for i := range numerators {
 		residual := numerators[i] - float64(ratio*denominators[i])
@@ -123,8 +123,8 @@ func (s *Student) RatioInterval(numerators, denominators []float64, confidence f
 	if squares == 0 {
 		return Interval{ratio, ratio}
 	}
-	half := s.half(len(numerators), p, math.Sqrt(squares/(n-1)/n)) / math.Abs(below)
-	return Interval{ratio - half, ratio + half}
+	halfWidth := c.halfWidth(len(numerators), p, math.Sqrt(squares/(n-1)/n)) / math.Abs(meanDenominator)
+	return Interval{ratio - halfWidth, ratio + halfWidth}
 }
 
 // checkTrials panics unless 0 <= successes <= trials.
@@ -134,17 +134,17 @@ func checkTrials(successes, trials int) {
 	}
 }
 
-// ClopperPearsonInterval encloses a probability that came true in some of a
-// number of independent trials, with at least the confidence whatever it is:
-// each end is the probability at which so many, or so few, successes have
-// probability (1 − confidence)/2. [0, 1] without trials. It panics unless
-// 0 <= successes <= trials.
+// ClopperPearsonInterval returns a confidence interval for a probability, given the number of
+// successes in independent trials. Its coverage is at least confidence for any true probability.
+// Each endpoint is the probability at which at least (or at most) that many successes have
+// probability (1 − confidence)/2. With no trials the interval is [0, 1]. It panics unless 0 <=
+// successes <= trials.
 //
-// Source: Clopper and Pearson, The use of confidence or fiducial limits
-// illustrated in the case of the binomial, Biometrika 26 (1934).
+// Source: Clopper and Pearson, The use of confidence or fiducial limits illustrated in the case of
+// the binomial, Biometrika 26 (1934).
 func ClopperPearsonInterval(successes, trials int, confidence float64) Interval {
 	checkTrials(successes, trials)
-	p := tail(confidence)
+	p := tailProbability(confidence)
 	i := Interval{0, 1}
 	k, n := float64(successes), float64(trials)
 	if successes > 0 {
@@ -156,11 +156,11 @@ func ClopperPearsonInterval(successes, trials int, confidence float64) Interval 
 	return i
 }
 
-// UpperBound is the one-sided bound of a probability that did not come true in
-// any of n independent trials: 1 − α^(1/n) with α = 1 − confidence, about 3/n
-// at 95 %. It is 1 without trials, and panics if n is negative.
-func UpperBound(n int, confidence float64) float64 {
+// ZeroEventUpperBound returns the one-sided upper confidence bound on the probability of an event
+// that occurred in none of n independent trials: 1 − α^(1/n) with α = 1 − confidence, or about 3/n
+// at 95 %. It returns 1 if n is 0, and panics if n is negative.
+func ZeroEventUpperBound(n int, confidence float64) float64 {
 	checkTrials(0, n)
-	tail(confidence)
+	tailProbability(confidence)
 	return -math.Expm1(math.Log1p(-confidence) / float64(n))
 }

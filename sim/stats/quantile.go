@@ -11,27 +11,27 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Quantile is the q-quantile of values, q in [0, 1] (else it panics): the least
-// value that at least q of the values do not exceed, as in Sketch.Quantile. NaN
-// of nothing.
+// Quantile returns the q-quantile of values: the smallest value that is greater than or equal to a
+// fraction q of the values, as in Sketch.Quantile. It returns NaN for an empty slice, and panics
+// unless q is in [0, 1].
 func Quantile(values []float64, q float64) float64 {
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
 	return SortedQuantile(sorted, q)
 }
 
-// SortedQuantile is Quantile of values in ascending order.
+// SortedQuantile is like Quantile, for values that are already in ascending order.
 func SortedQuantile(sorted []float64, q float64) float64 {
 	checkQuantile(q)
 	n := len(sorted)
 	if n == 0 {
 		return math.NaN()
 	}
-	return sorted[max(int(math.Ceil(share(q, float64(n)))), 1)-1]
+	return sorted[max(int(math.Ceil(quantileRank(q, float64(n)))), 1)-1]
 }
 
-// Median is the median of values: of an even number the mean of the two in the
-// middle. NaN of nothing.
+// Median returns the median of values, which for an even count is the mean of the two middle
+// values. It returns NaN for an empty slice.
 func Median(values []float64) float64 {
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
@@ -39,7 +39,7 @@ func Median(values []float64) float64 {
 	switch {
 	case n == 0:
 		return math.NaN()
-	case sorted[(n-1)/2] == sorted[n/2]: // also where both are infinite
+	case sorted[(n-1)/2] == sorted[n/2]: // also covers two infinite values
 		return sorted[n/2]
 	}
 	return (sorted[(n-1)/2] + sorted[n/2]) / 2
@@ -51,10 +51,10 @@ func checkQuantile(q float64) {
 	}
 }
 
-// share is q of n. 0.07 × 100 is 7.000000000000001 in float64, and must not ask
-// for the eighth value: a product that is a whole number but for its rounding,
-// half a unit in the last place, is taken as that number.
-func share(q, n float64) float64 {
+// quantileRank returns q × n, snapped to an integer if it is within half a unit in the last place
+// of one. For example, 0.07 × 100 is 7.000000000000001 in float64, which must not select the eighth
+// value.
+func quantileRank(q, n float64) float64 {
 	x := q * n
 	if whole := math.Round(x); math.Abs(x-whole) <= whole*0x1p-52 {
 		return whole
@@ -62,21 +62,21 @@ func share(q, n float64) float64 {
 	return x
 }
 
-// QuantileInterval encloses the q-quantile of the law, whatever it is, that
-// independent values were drawn from, by two of the values in order. Each end
-// is wrong with probability (1 − confidence)/2 at most; on a side where so few
-// values cannot promise that it is infinite (the median needs 6 values at 95 %).
+// QuantileInterval returns a distribution-free confidence interval for the q-quantile of
+// independent values, using two order statistics. Each endpoint is wrong with probability at most
+// (1 − confidence)/2. An endpoint is infinite if there are too few values to guarantee this; the
+// median needs 6 values at 95 %.
 //
 // Source: David and Nagaraja, Order Statistics, 3rd edition (2003), section 7.1.
 func QuantileInterval(values []float64, q, confidence float64) Interval {
 	checkQuantile(q)
-	p := tail(confidence)
+	p := tailProbability(confidence)
 	n := len(values)
 	i := Unbounded()
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
-	// The number of values below the quantile is Bin(n, q) for a continuous
-	// law. The r-th value in order lies above it if fewer than r are below.
+	// For a continuous distribution, the number of values below the quantile is Bin(n, q). The r-th
+	// smallest value is above the quantile if fewer than r values are below it.
 	low := sort.Search(n, func(k int) bool { return binomialCDF(k, n, q) > p })
 	if low > 0 {
 		i.Low = sorted[low-1]
@@ -88,7 +88,7 @@ func QuantileInterval(values []float64, q, confidence float64) Interval {
 	return i
 }
 
-// binomialCDF is P(Bin(n, q) <= k) for 0 <= k.
+// binomialCDF returns P(Bin(n, q) <= k) for k >= 0.
 func binomialCDF(k, n int, q float64) float64 {
 	if k >= n || q == 0 {
 		return 1
@@ -99,24 +99,22 @@ func binomialCDF(k, n int, q float64) float64 {
 	return distuv.Binomial{N: float64(n), P: q}.CDF(float64(k))
 }
 
-// BootstrapQuantiles encloses quantiles of everything that independent
-// replications saw together, one interval for each of qs, by resamples draws of
-// replications with replacement (1,000 put the ends of a 95 % interval at the
-// 25th and the 975th resample, uncertain by about 5 places). The unit that is
-// drawn is the replication: what one replication saw hangs together, so
-// intervals that count its records as independent are far too narrow.
+// BootstrapQuantiles returns a confidence interval for each quantile in qs of the pooled values of
+// independent replications. It resamples the replications with replacement. With 1,000 resamples,
+// the endpoints of a 95 % interval are the 25th and the 975th estimate, give or take about 5 ranks.
+// Whole replications are resampled because the values within one are correlated, so treating
+// records as independent would give far too narrow intervals.
 //
-// Percentiles of a bootstrap of few replications are too narrow by
-// √((n−1)/n) and for using the normal law: they are taken further out, as in
-// Hesterberg, What teachers should know about the bootstrap, The American
-// Statistician 69 (2015), "expanded percentile interval". Nothing beyond the
-// greatest value seen is foreseen: high quantiles of few values have intervals
-// that are too low.
+// With few replications, bootstrap percentile intervals are too narrow, both by a factor of
+// √((n−1)/n) and because they imply a normal distribution. They are therefore widened as in
+// Hesterberg, What teachers should know about the bootstrap, The American Statistician 69 (2015),
+// "expanded percentile interval". The bootstrap cannot extrapolate beyond the largest observed
+// value, so the intervals for high quantiles of few values are too low.
 //
-// Unbounded if fewer than two sketches have seen anything; those that have not
-// are left out. The intervals depend on stream's state, which moves.
+// Empty sketches are ignored, and the intervals are unbounded if fewer than two remain. The result
+// depends on the state of stream, which the call advances.
 func BootstrapQuantiles(sketches []*Sketch, qs []float64, confidence float64, resamples int, stream *rng.Stream) []Interval {
-	p := tail(confidence)
+	p := tailProbability(confidence)
 	if resamples < 1 {
 		panic(fmt.Sprintf("stats: a bootstrap needs at least one resample, got %d", resamples))
 	}
@@ -134,45 +132,45 @@ func BootstrapQuantiles(sketches []*Sketch, qs []float64, confidence float64, re
 	}
 	estimates := make([][]float64, len(qs))
 	sums := make([]float64, len(grid.buckets))
-	drawn := make([]int, n)
+	drawCounts := make([]int, n)
 	for range resamples {
-		clear(drawn)
+		clear(drawCounts)
 		for range n {
-			drawn[stream.IntN(n)]++
+			drawCounts[stream.IntN(n)]++
 		}
-		grid.add(sums, drawn)
+		grid.sumResample(sums, drawCounts)
 		for i, q := range qs {
 			estimates[i] = append(estimates[i], grid.quantile(sums, q))
 		}
 	}
-	t := StudentT(n-1, p) * math.Sqrt(float64(n)/float64(n-1))
-	out := int(distuv.UnitNormal.CDF(-t) * float64(resamples))
+	t := StudentTCriticalValue(n-1, p) * math.Sqrt(float64(n)/float64(n-1))
+	trimCount := int(distuv.UnitNormal.CDF(-t) * float64(resamples))
 	for i, e := range estimates {
 		slices.Sort(e)
-		intervals[i] = Interval{e[out], e[resamples-1-out]}
+		intervals[i] = Interval{e[trimCount], e[resamples-1-trimCount]}
 	}
 	return intervals
 }
 
-// A bucketGrid holds the buckets of sketches that are not empty on those of
-// their sum, so that a resample is a weighted sum.
+// A bucketGrid maps the buckets of several non-empty sketches onto the buckets of the merged
+// sketch, so that a resample is a weighted sum.
 type bucketGrid struct {
-	buckets []Bucket     // of the sum, ascending
-	cells   [][]gridCell // by sketch
+	buckets []Bucket     // buckets of the merged sketch, in ascending order
+	cells   [][]gridCell // one slice per non-empty sketch
 }
 
-// A gridCell is the weight of a sketch in a bucket of the sum.
+// A gridCell is the weight of one sketch in one bucket of the merged sketch.
 type gridCell struct {
 	bucket int
 	weight float64
 }
 
 func newBucketGrid(sketches []*Sketch) bucketGrid {
-	var all Sketch
+	var merged Sketch
 	for _, s := range sketches {
-		all.Merge(s)
+		merged.Merge(s)
 	}
-	g := bucketGrid{buckets: slices.Collect(all.Buckets())}
+	g := bucketGrid{buckets: slices.Collect(merged.Buckets())}
 	for _, s := range sketches {
 		if s.Count() == 0 {
 			continue
@@ -190,26 +188,27 @@ func newBucketGrid(sketches []*Sketch) bucketGrid {
 	return g
 }
 
-// add sets sums to the weights by bucket of a resample.
-func (g *bucketGrid) add(sums []float64, drawn []int) {
+// sumResample sets sums to the per-bucket weights of a resample that includes sketch i
+// drawCounts[i] times.
+func (g *bucketGrid) sumResample(sums []float64, drawCounts []int) {
 	clear(sums)
-	for i, times := range drawn {
-		if times == 0 {
+	for i, drawCount := range drawCounts {
+		if drawCount == 0 {
 			continue
 		}
 		for _, c := range g.cells[i] {
-			sums[c.bucket] += float64(float64(times) * c.weight)
+			sums[c.bucket] += float64(float64(drawCount) * c.weight)
 		}
 	}
 }
 
-// quantile is the q-quantile of weights by bucket, as Sketch.Quantile has it.
+// quantile returns the q-quantile of the per-bucket weights, computed as in Sketch.Quantile.
 func (g *bucketGrid) quantile(sums []float64, q float64) float64 {
 	n := 0.0
 	for _, w := range sums {
 		n += w
 	}
-	target, below, last := share(q, n), 0.0, math.NaN()
+	target, below, last := quantileRank(q, n), 0.0, math.NaN()
 	for i, w := range sums {
 		if w == 0 {
 			continue

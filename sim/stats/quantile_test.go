@@ -24,23 +24,23 @@ func TestQuantileOfValues(t *testing.T) {
 	}
 }
 
-// TestQuantileIntervalRanks: ranks of tables of the sign test's interval, as in
-// David and Nagaraja (2003), section 7.1.
+// The expected ranks come from tables of the sign test's confidence interval, as in David and
+// Nagaraja (2003), section 7.1.
 func TestQuantileIntervalRanks(t *testing.T) {
 	infinite := math.Inf(1)
 	for _, c := range []struct {
 		n    int
 		q    float64
-		want Interval // of values 1 to n
+		want Interval // for the values 1 to n
 	}{
-		{5, 0.5, Unbounded()}, // 1 − 2/2⁵ = 0.9375
+		{5, 0.5, Unbounded()}, // the full range covers only 1 − 2/2⁵ = 0.9375
 		{6, 0.5, Interval{1, 6}},
 		{8, 0.5, Interval{1, 8}},
 		{9, 0.5, Interval{2, 8}},
 		{10, 0.5, Interval{2, 9}},
 		{20, 0.5, Interval{6, 15}},
 		{30, 0.5, Interval{10, 21}},
-		{20, 0.99, Interval{19, infinite}}, // fewer than 19 below: 0.017
+		{20, 0.99, Interval{19, infinite}}, // P(fewer than 19 values are below the quantile) = 0.017
 		{20, 0, Interval{math.Inf(-1), 1}},
 		{20, 1, Interval{20, infinite}},
 		{0, 0.5, Unbounded()},
@@ -55,65 +55,65 @@ func TestQuantileIntervalRanks(t *testing.T) {
 	}
 }
 
-// replications draws sketches whose values hang together: each replication has
-// a level of its own.
-func replications(s *rng.Stream, n int) []*Sketch {
+// correlatedSketches returns one sketch for each of n replications. The values within a sketch are
+// correlated, because each replication has its own mean.
+func correlatedSketches(s *rng.Stream, n int) []*Sketch {
 	sketches := make([]*Sketch, n)
 	for i := range sketches {
-		var one Sketch
+		var sketch Sketch
 		level := s.LognormalDuration(10*time.Millisecond, 20*time.Millisecond)
 		for range 50 {
-			one.Add(int64(s.ExpDuration(level)), 1)
+			sketch.Add(int64(s.ExpDuration(level)), 1)
 		}
-		sketches[i] = one.Compact()
+		sketches[i] = sketch.Compact()
 	}
 	return sketches
 }
 
-// TestBootstrapCovers: the interval of the pooled median and 90th percentile
-// holds the truth in about 95 % of the samples, up to four standard errors;
-// the truth is known to 0.2 % from 8,000 replications, against intervals of about ± 8 %.
-func TestBootstrapCovers(t *testing.T) {
+// The intervals for the pooled median and 90th percentile contain the true value in about 95 % of
+// the samples, within four standard errors. The true value is estimated to 0.2 % from 8,000
+// replications, while the intervals span about ± 8 %.
+func TestBootstrapCoverage(t *testing.T) {
 	s := rng.New(1, "bootstrap", "replications")
 	qs := []float64{0.5, 0.9}
-	var all Sketch
-	for _, one := range replications(&s, 8000) {
-		all.Merge(one)
+	var pooled Sketch
+	for _, sketch := range correlatedSketches(&s, 8000) {
+		pooled.Merge(sketch)
 	}
 	resamples := rng.New(1, "bootstrap", "resamples")
-	samples := effort.Choose(100, 400, 400)
+	samples := effort.ByTestMode(100, 400, 400)
 	hits := make([]float64, len(qs))
 	for range samples {
-		for i, interval := range BootstrapQuantiles(replications(&s, 20), qs, 0.95, 200, &resamples) {
-			if interval.Contains(all.Quantile(qs[i])) {
+		for i, interval := range BootstrapQuantiles(correlatedSketches(&s, 20), qs, 0.95, 200, &resamples) {
+			if interval.Contains(pooled.Quantile(qs[i])) {
 				hits[i]++
 			}
 		}
 	}
 	for i, q := range qs {
-		near(t, "coverage of a pooled quantile", hits[i]/float64(samples), 0.95, 4*math.Sqrt(0.05*0.95/float64(samples)))
+		assertNear(t, "coverage of a pooled quantile", hits[i]/float64(samples), 0.95, 4*math.Sqrt(0.05*0.95/float64(samples)))
 		if int(hits[i]) == samples {
 			t.Errorf("the interval of quantile %g is never wrong: too wide", q)
 		}
 	}
 }
 
-func TestBootstrapIsDeterministicAndHonest(t *testing.T) {
+func TestBootstrapDeterminismAndEdgeCases(t *testing.T) {
 	s := rng.New(1, "bootstrap", "replications")
-	sketches := append(replications(&s, 15), nil, new(Sketch)) // two saw nothing
+	sketches := append(correlatedSketches(&s, 15), nil, new(Sketch)) // append two empty sketches
 	qs := []float64{0, 0.5, 0.99, 1}
 	a, b := rng.New(1, "bootstrap", "resamples"), rng.New(1, "bootstrap", "resamples")
 	first := BootstrapQuantiles(sketches, qs, 0.95, 300, &a)
 	again := BootstrapQuantiles(sketches[:15], qs, 0.95, 300, &b)
-	var all Sketch
-	for _, one := range sketches {
-		all.Merge(one)
+	var pooled Sketch
+	for _, sketch := range sketches {
+		pooled.Merge(sketch)
 	}
 	for i, q := range qs {
 		if first[i] != again[i] {
 			t.Errorf("the same stream gives %v and %v; empty sketches count", first[i], again[i])
 		}
-		if v := all.Quantile(q); !first[i].Contains(v) {
+		if v := pooled.Quantile(q); !first[i].Contains(v) {
 			t.Errorf("interval %v of quantile %g leaves out the estimate %g", first[i], q, v)
 		}
 	}

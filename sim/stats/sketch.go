@@ -8,43 +8,42 @@ import (
 	"slices"
 )
 
-// subBuckets is the number of equal buckets into which a Sketch divides each
-// octave [2^k, 2^(k+1)). 256 makes a bucket at most 1/256 of its values wide.
+// subBuckets is the number of equal-width buckets into which a Sketch divides each power-of-two
+// range [2^k, 2^(k+1)). With 256, the width of a bucket is at most 1/256 of its values.
 const (
 	subBucketBits = 8
 	subBuckets    = 1 << subBucketBits
 )
 
-// A Sketch is a mergeable, weighted histogram of integers from 0 to 2⁶³−1
-// (nanoseconds, records). Values below 512 are counted exactly; above, a
-// bucket's values lie within 1/256 (0.4 %) of each other. Count, sum, minimum
-// and maximum are exact, and all state is integer, so that merging gives the
-// same sketch in whatever order.
+// A Sketch is a mergeable, weighted histogram of integers from 0 to 2⁶³−1, such as nanoseconds or
+// record counts. Values below 512 are counted exactly. Above that, the values in a bucket are
+// within 1/256 (0.4 %) of each other. Count, sum, minimum and maximum are exact. All state is
+// integer, so the result of merging does not depend on the order.
 //
-// The zero value is an empty sketch. A nil *Sketch reads as an empty one. The
-// total weight must stay below 2⁶⁴ (585 years in nanoseconds); more panics.
-// Assigning a Sketch shares its memory: use Merge or Compact to copy.
+// The zero value is an empty sketch, and a nil *Sketch can be read as an empty one. The total
+// weight must stay below 2⁶⁴ (585 years in nanoseconds); exceeding it panics. Assigning a Sketch
+// shares its memory, so use Merge or Compact to copy one.
 type Sketch struct {
 	count   uint64
-	sumHigh uint64 // Σ value × weight, below 2¹²⁷ because count is below 2⁶⁴
+	sumHigh uint64 // high word of Σ value × weight, which is below 2¹²⁷ because count is below 2⁶⁴
 	sumLow  uint64
-	min     int64 // of no meaning while count is 0
+	min     int64 // undefined while count is 0
 	max     int64
-	// rows[0] counts 0 to 255 and rows[r] octave [2^(r+7), 2^(r+8)); nil where
-	// nothing was seen.
+	// rows[0] counts the values 0 to 255, and rows[r] the range [2^(r+7), 2^(r+8)). A row is nil
+	// until it receives a value.
 	rows []*[subBuckets]uint64
-	// packed, if not nil, holds the buckets instead of rows: see Compact.
+	// If packed is not nil, it holds the buckets instead of rows. See Compact.
 	packed []byte
 }
 
-// place is the row and the column of value v.
-func place(v int64) (row, column int) {
+// bucketIndex returns the row and column of the bucket that holds v.
+func bucketIndex(v int64) (row, column int) {
 	row = bits.Len64(uint64(v)|(subBuckets-1)) - subBucketBits
 	return row, int(uint64(v)>>uint(max(row-1, 0))) & (subBuckets - 1)
 }
 
-// bounds are the least and the greatest value of a bucket.
-func bounds(row, column int) (low, high int64) {
+// bucketBounds returns the smallest and the largest value of a bucket.
+func bucketBounds(row, column int) (low, high int64) {
 	if row == 0 {
 		return int64(column), int64(column)
 	}
@@ -53,34 +52,34 @@ func bounds(row, column int) (low, high int64) {
 	return low, low + (1<<shift - 1)
 }
 
-// Add counts value v with an integer weight (1 for a record, nanoseconds for a
-// time-weighted quantity). A weight of 0 changes nothing. It panics if v is
-// negative, or if the total weight reaches 2⁶⁴.
+// Add records value v with an integer weight, such as 1 for a record or nanoseconds for a
+// time-weighted quantity. A weight of 0 has no effect. It panics if v is negative or if the total
+// weight reaches 2⁶⁴.
 func (s *Sketch) Add(v int64, weight uint64) {
 	if weight == 0 {
 		return
 	}
-	row, column := place(v)
+	row, column := bucketIndex(v)
 	if v < 0 || row >= len(s.rows) || s.rows[row] == nil {
-		s.prepare(v, row)
+		s.prepareAdd(v, row)
 	}
 	s.rows[row][column] += weight
-	s.total(v, v, weight)
+	s.updateTotals(v, v, weight)
 	high, low := bits.Mul64(uint64(v), weight)
 	s.addSum(high, low)
 }
 
-// prepare makes room for row, or panics if v is negative.
-func (s *Sketch) prepare(v int64, row int) {
+// prepareAdd unpacks the sketch and allocates the given row. It panics if v is negative.
+func (s *Sketch) prepareAdd(v int64, row int) {
 	if v < 0 {
 		panic(fmt.Sprintf("stats: a sketch takes no negative value, got %d", v))
 	}
 	s.unpack()
-	s.grow(row)
+	s.ensureRow(row)
 }
 
-// grow makes sure that rows[row] exists.
-func (s *Sketch) grow(row int) {
+// ensureRow allocates rows[row] if it does not exist.
+func (s *Sketch) ensureRow(row int) {
 	for len(s.rows) <= row {
 		s.rows = append(s.rows, nil)
 	}
@@ -89,8 +88,8 @@ func (s *Sketch) grow(row int) {
 	}
 }
 
-// total takes a positive weight between low and high into count, min and max.
-func (s *Sketch) total(low, high int64, weight uint64) {
+// updateTotals updates count, min and max for a positive weight of values between low and high.
+func (s *Sketch) updateTotals(low, high int64, weight uint64) {
 	if s.count == 0 {
 		s.min, s.max = low, high
 	}
@@ -108,8 +107,8 @@ func (s *Sketch) addSum(high, low uint64) {
 	s.sumHigh, _ = bits.Add64(s.sumHigh, high, carry)
 }
 
-// Merge adds everything that other has seen to s. A nil other is empty. It
-// panics if the total weight reaches 2⁶⁴.
+// Merge adds all values of other to s. A nil other is treated as empty. It panics if the total
+// weight reaches 2⁶⁴.
 func (s *Sketch) Merge(other *Sketch) {
 	if other.Count() == 0 {
 		return
@@ -118,44 +117,45 @@ func (s *Sketch) Merge(other *Sketch) {
 		other = s.Compact()
 	}
 	s.unpack()
-	s.total(other.min, other.max, other.count)
+	s.updateTotals(other.min, other.max, other.count)
 	s.addSum(other.sumHigh, other.sumLow)
 	for b := range other.cells() {
-		s.grow(b.row)
+		s.ensureRow(b.row)
 		s.rows[b.row][b.column] += b.weight
 	}
 }
 
-// Blend adds the distribution of another sketch with its values multiplied and a total weight of
-// its own: each bucket by its middle, rounded so that the parts add up to the whole.
-func (s *Sketch) Blend(other *Sketch, times, weight float64) {
-	whole := float64(other.Count())
-	if whole == 0 || weight <= 0 {
+// MergeScaled adds the distribution of other to s, with its values multiplied by scale and its
+// total weight set to weight. Each bucket is represented by its midpoint, and the bucket weights
+// are rounded so that they add up to the total.
+func (s *Sketch) MergeScaled(other *Sketch, scale, weight float64) {
+	otherWeight := float64(other.Count())
+	if otherWeight == 0 || weight <= 0 {
 		return
 	}
 	s.unpack()
-	before, done := 0.0, uint64(0)
+	cumulative, added := 0.0, uint64(0)
 	for c := range other.cells() {
-		before += float64(c.weight)
-		upTo := uint64(weight*before/whole + 0.5)
-		if n := upTo - done; n > 0 {
-			low, high := bounds(c.row, c.column)
+		cumulative += float64(c.weight)
+		upTo := uint64(weight*cumulative/otherWeight + 0.5)
+		if n := upTo - added; n > 0 {
+			low, high := bucketBounds(c.row, c.column)
 			low, high = max(low, other.min), min(high, other.max)
 			middle, row, column := low+(high-low)/2, c.row, c.column
-			if times != 1 {
-				middle = int64(float64(float64(middle)*times) + 0.5)
-				row, column = place(middle)
+			if scale != 1 {
+				middle = int64(float64(float64(middle)*scale) + 0.5)
+				row, column = bucketIndex(middle)
 			}
-			s.grow(row)
+			s.ensureRow(row)
 			s.rows[row][column] += n
-			s.total(middle, middle, n)
+			s.updateTotals(middle, middle, n)
 			s.addSum(bits.Mul64(uint64(middle), n))
-			done = upTo
+			added = upTo
 		}
 	}
 }
 
-// Reset empties the sketch and keeps its memory.
+// Reset empties the sketch and keeps its allocated memory.
 func (s *Sketch) Reset() {
 	for _, row := range s.rows {
 		if row != nil {
@@ -165,7 +165,7 @@ func (s *Sketch) Reset() {
 	*s = Sketch{rows: s.rows}
 }
 
-// Count is the total weight.
+// Count returns the total weight.
 func (s *Sketch) Count() uint64 {
 	if s == nil {
 		return 0
@@ -173,7 +173,7 @@ func (s *Sketch) Count() uint64 {
 	return s.count
 }
 
-// Sum is Σ value × weight, exact up to the rounding of the result.
+// Sum returns Σ value × weight, which is exact up to float64 rounding.
 func (s *Sketch) Sum() float64 {
 	if s == nil {
 		return 0
@@ -181,10 +181,10 @@ func (s *Sketch) Sum() float64 {
 	return float64(s.sumHigh)*0x1p64 + float64(s.sumLow)
 }
 
-// Mean is the weighted mean, exact up to rounding; NaN if the sketch is empty.
+// Mean returns the weighted mean, which is exact up to rounding, or NaN if the sketch is empty.
 func (s *Sketch) Mean() float64 { return s.Sum() / float64(s.Count()) }
 
-// Min is the least value seen; 0 if the sketch is empty.
+// Min returns the smallest value added, or 0 if the sketch is empty.
 func (s *Sketch) Min() int64 {
 	if s.Count() == 0 {
 		return 0
@@ -192,7 +192,7 @@ func (s *Sketch) Min() int64 {
 	return s.min
 }
 
-// Max is the greatest value seen; 0 if the sketch is empty.
+// Max returns the largest value added, or 0 if the sketch is empty.
 func (s *Sketch) Max() int64 {
 	if s.Count() == 0 {
 		return 0
@@ -200,49 +200,49 @@ func (s *Sketch) Max() int64 {
 	return s.max
 }
 
-// A Bucket is a range of values, both ends included, and the weight seen there.
+// A Bucket is an inclusive range of values and the weight recorded in it.
 type Bucket struct {
 	Low, High int64
 	Weight    uint64
 }
 
-// Buckets yields the buckets that are not empty in ascending order. The first
-// and the last are cut to the least and the greatest value seen.
+// Buckets yields the non-empty buckets in ascending order. The first and the last are clamped to
+// the sketch's minimum and maximum.
 func (s *Sketch) Buckets() iter.Seq[Bucket] {
 	return func(yield func(Bucket) bool) {
 		for c := range s.cells() {
-			if !yield(s.bucket(c)) {
+			if !yield(s.bucketOf(c)) {
 				return
 			}
 		}
 	}
 }
 
-func (s *Sketch) bucket(c cell) Bucket {
-	low, high := bounds(c.row, c.column)
+func (s *Sketch) bucketOf(c cell) Bucket {
+	low, high := bucketBounds(c.row, c.column)
 	return Bucket{max(low, s.min), min(high, s.max), c.weight}
 }
 
-// Quantile returns the q-quantile, q in [0, 1] (else it panics): the least
-// value that at least q of the weight does not exceed, within 1/256 of it;
-// exact where the values around it are below 512. Inside a wider bucket the
-// weight is taken as spread evenly. Quantile(0) is Min, Quantile(1) is Max.
-// NaN if the sketch is empty.
+// Quantile returns the q-quantile: the smallest value that is greater than or equal to a fraction q
+// of the weight. The result is accurate to 1/256, and exact if the nearby values are below 512.
+// Within a wider bucket, the weight is assumed to be spread evenly. Quantile(0) is Min and
+// Quantile(1) is Max. It returns NaN if the sketch is empty, and panics unless q is in [0, 1].
 func (s *Sketch) Quantile(q float64) float64 { return s.Quantiles([]float64{q})[0] }
 
-// Quantiles is Quantile of each of qs, which ascend, in one pass.
+// Quantiles returns the Quantile for each element of qs in a single pass. qs must be in ascending
+// order.
 func (s *Sketch) Quantiles(qs []float64) []float64 {
 	n, below := float64(s.Count()), 0.0
 	out := make([]float64, 0, len(qs))
-	target := 0.0 // at most the weight below the next quantile
+	target := 0.0 // lower bound on the cumulative weight at the next quantile
 	for c := range s.cells() {
 		weight := float64(c.weight)
 		for len(out) < len(qs) && below+weight >= target {
-			if target = share(qs[len(out)], n); below+weight < target {
+			if target = quantileRank(qs[len(out)], n); below+weight < target {
 				break
 			}
 			value := float64(s.min)
-			if b := s.bucket(c); target > 0 {
+			if b := s.bucketOf(c); target > 0 {
 				value = float64(b.Low) + float64((target-below)/weight*float64(b.High-b.Low))
 			}
 			out = append(out, value)
@@ -252,29 +252,29 @@ func (s *Sketch) Quantiles(qs []float64) []float64 {
 		}
 		below += weight
 	}
-	beyond := float64(s.Max())
+	fallback := float64(s.Max())
 	if n == 0 {
-		beyond = math.NaN()
+		fallback = math.NaN()
 	}
 	for i, q := range qs {
 		checkQuantile(q)
 		if i >= len(out) {
-			out = append(out, beyond)
+			out = append(out, fallback)
 		}
 	}
 	return out
 }
 
-// A cell is a bucket that is not empty, by its place.
+// A cell is a non-empty bucket, identified by its row and column.
 type cell struct {
 	row, column int
 	weight      uint64
 }
 
-// position numbers the places in ascending order of their values.
-func (c cell) position() int { return c.row*subBuckets + c.column }
+// flatIndex returns the cell's index among all buckets, in ascending order of value.
+func (c cell) flatIndex() int { return c.row*subBuckets + c.column }
 
-// cells yields the buckets that are not empty in ascending order.
+// cells yields the non-empty buckets in ascending order.
 func (s *Sketch) cells() iter.Seq[cell] {
 	return func(yield func(cell) bool) {
 		if s.Count() == 0 {
@@ -297,8 +297,7 @@ func (s *Sketch) cells() iter.Seq[cell] {
 	}
 }
 
-// Equal reports whether both have seen the same as far as a Sketch can tell:
-// equal buckets, count, sum, minimum and maximum.
+// Equal reports whether two sketches have the same buckets, count, sum, minimum and maximum.
 func (s *Sketch) Equal(other *Sketch) bool {
 	if s.Count() != other.Count() || s.Count() == 0 {
 		return s.Count() == other.Count()

@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// latencies are a day's worth of shapes: microseconds to minutes.
-func latencies(n int) []int64 {
+// randomLatencies returns n lognormal latencies in nanoseconds, ranging from microseconds to
+// minutes.
+func randomLatencies(n int) []int64 {
 	s := rng.New(1, "benchmark", "latencies")
 	values := make([]int64, n)
 	for i := range values {
@@ -18,7 +19,7 @@ func latencies(n int) []int64 {
 }
 
 func BenchmarkSketch(b *testing.B) {
-	values := latencies(1 << 12)
+	values := randomLatencies(1 << 12)
 	var full Sketch
 	for _, v := range values {
 		full.Add(v, 1)

@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// draw returns n values over many octaves, with their weights.
-func draw(seed uint64, n int) (values []int64, weights []uint64) {
+// randomWeightedValues returns n values that span many orders of magnitude, and their weights.
+func randomWeightedValues(seed uint64, n int) (values []int64, weights []uint64) {
 	s := rng.New(seed, "sketch", "values")
 	for range n {
 		values = append(values, int64(s.Uint64()>>(1+s.IntN(63))))
@@ -22,7 +22,7 @@ func draw(seed uint64, n int) (values []int64, weights []uint64) {
 	return values, weights
 }
 
-func filled(values []int64, weights []uint64) *Sketch {
+func sketchOf(values []int64, weights []uint64) *Sketch {
 	s := new(Sketch)
 	for i, v := range values {
 		s.Add(v, weights[i])
@@ -30,22 +30,23 @@ func filled(values []int64, weights []uint64) *Sketch {
 	return s
 }
 
-// expand is the naive twin: every value as often as it weighs, in order.
-func expand(values []int64, weights []uint64) []int64 {
-	var all []int64
+// expandWeights returns the values in sorted order, each repeated as often as its weight. It is the
+// naive reference for a Sketch.
+func expandWeights(values []int64, weights []uint64) []int64 {
+	var expanded []int64
 	for i, v := range values {
 		for range weights[i] {
-			all = append(all, v)
+			expanded = append(expanded, v)
 		}
 	}
-	slices.Sort(all)
-	return all
+	slices.Sort(expanded)
+	return expanded
 }
 
-func TestPlacesCoverAllValues(t *testing.T) {
+func TestBucketsCoverAllValues(t *testing.T) {
 	row, column := 0, 0
 	for want := int64(0); ; {
-		low, high := bounds(row, column)
+		low, high := bucketBounds(row, column)
 		if low != want || high < low || row > 0 && float64(high-low) > float64(low)/subBuckets {
 			t.Fatalf("bucket %d/%d is %d to %d, want it to begin at %d and be narrow", row, column, low, high, want)
 		}
@@ -53,7 +54,7 @@ func TestPlacesCoverAllValues(t *testing.T) {
 			t.Fatalf("bucket %d/%d is %d to %d: not exact", row, column, low, high)
 		}
 		for _, v := range []int64{low, high, low + (high-low)/2} {
-			if r, c := place(v); r != row || c != column {
+			if r, c := bucketIndex(v); r != row || c != column {
 				t.Fatalf("value %d is at %d/%d, want %d/%d", v, r, c, row, column)
 			}
 		}
@@ -67,30 +68,30 @@ func TestPlacesCoverAllValues(t *testing.T) {
 	}
 }
 
-// TestSketchEqualsTwin: exact figures equal those of the sorted values, and
-// quantiles are off by 1/256 at most.
-func TestSketchEqualsTwin(t *testing.T) {
-	values, weights := draw(1, 3000)
-	all := expand(values, weights)
+// A sketch's count, sum, minimum and maximum equal those of the raw values, and its quantiles
+// differ by at most 1/256.
+func TestSketchMatchesSortedValues(t *testing.T) {
+	values, weights := randomWeightedValues(1, 3000)
+	expanded := expandWeights(values, weights)
 	sum := new(big.Int)
-	for _, v := range all {
+	for _, v := range expanded {
 		sum.Add(sum, big.NewInt(v))
 	}
 	exact, _ := new(big.Float).SetInt(sum).Float64()
-	for name, s := range map[string]*Sketch{"sketch": filled(values, weights), "compact": filled(values, weights).Compact()} {
-		if s.Count() != uint64(len(all)) || s.Min() != all[0] || s.Max() != all[len(all)-1] {
+	for name, s := range map[string]*Sketch{"sketch": sketchOf(values, weights), "compact": sketchOf(values, weights).Compact()} {
+		if s.Count() != uint64(len(expanded)) || s.Min() != expanded[0] || s.Max() != expanded[len(expanded)-1] {
 			t.Errorf("%s: count %d, min %d, max %d; the twin has %d, %d, %d",
-				name, s.Count(), s.Min(), s.Max(), len(all), all[0], all[len(all)-1])
+				name, s.Count(), s.Min(), s.Max(), len(expanded), expanded[0], expanded[len(expanded)-1])
 		}
-		// Two roundings of 2⁻⁵³ each.
+		// The tolerance allows for two rounding errors of 2⁻⁵³ each.
 		if got := s.Sum(); math.Abs(got-exact) > 0x1p-52*exact {
 			t.Errorf("%s: sum %g, want %g", name, got, exact)
 		}
-		if got, want := s.Mean(), exact/float64(len(all)); math.Abs(got-want) > 0x1p-51*want {
+		if got, want := s.Mean(), exact/float64(len(expanded)); math.Abs(got-want) > 0x1p-51*want {
 			t.Errorf("%s: mean %g, want %g", name, got, want)
 		}
 		for _, q := range []float64{0, 0.001, 0.01, 0.07, 0.5, 0.9, 0.99, 0.999, 1} {
-			want := float64(all[max(int(math.Ceil(q*float64(len(all))-1e-9)), 1)-1])
+			want := float64(expanded[max(int(math.Ceil(q*float64(len(expanded))-1e-9)), 1)-1])
 			if got := s.Quantile(q); math.Abs(got-want) > want/subBuckets {
 				t.Errorf("%s: Quantile(%g) = %g, want %g", name, q, got, want)
 			}
@@ -104,7 +105,7 @@ func TestQuantileOfSmallValuesIsExact(t *testing.T) {
 		s.Add(v+1, 1)
 	}
 	for k := range 101 {
-		// The k-th of 1 to 100 is k. k/100 × 100 is not always k in float64.
+		// The k-th percentile of 1 to 100 is k, although k/100 × 100 is not always k in float64.
 		if got := s.Quantile(float64(k) / 100); got != float64(max(k, 1)) {
 			t.Errorf("Quantile(%d/100) = %g", k, got)
 		}
@@ -118,8 +119,7 @@ func TestQuantileOfSmallValuesIsExact(t *testing.T) {
 	}
 }
 
-// TestQuantilesAtOnce: several are found in one pass as they are one by one.
-func TestQuantilesAtOnce(t *testing.T) {
+func TestQuantilesMatchesIndividualQuantileCalls(t *testing.T) {
 	var s Sketch
 	for v := range int64(40) {
 		s.Add(v*v*v*1000, uint64(v%7))
@@ -132,14 +132,14 @@ func TestQuantilesAtOnce(t *testing.T) {
 	}
 }
 
-// TestMergeInAnyOrder: pieces merged forwards, backwards, as a tree, compact or
-// not, are what was added to one sketch.
-func TestMergeInAnyOrder(t *testing.T) {
-	values, weights := draw(2, 4000)
-	want := filled(values, weights)
+// Merging partial sketches forwards, backwards or as a tree, compacted or not, gives the same
+// result as adding all values to one sketch.
+func TestMergeIsOrderIndependent(t *testing.T) {
+	values, weights := randomWeightedValues(2, 4000)
+	want := sketchOf(values, weights)
 	var pieces []*Sketch
 	for i := 0; i < len(values); i += 500 {
-		pieces = append(pieces, filled(values[i:i+500], weights[i:i+500]))
+		pieces = append(pieces, sketchOf(values[i:i+500], weights[i:i+500]))
 	}
 	var forwards, backwards Sketch
 	for i := range pieces {
@@ -174,7 +174,7 @@ func TestMergeInAnyOrder(t *testing.T) {
 func TestCompactIsIndependentAndSmall(t *testing.T) {
 	s := rng.New(1, "sketch", "latencies")
 	var live Sketch
-	for range 100_000 { // latencies in ns, a typical replication
+	for range 100_000 { // latencies in ns, as in a typical replication
 		live.Add(int64(s.LognormalDuration(5_000_000, 50_000_000)), 1)
 	}
 	c := live.Compact()
@@ -183,7 +183,7 @@ func TestCompactIsIndependentAndSmall(t *testing.T) {
 	if !c.Equal(before) {
 		t.Error("the compact copy moved with its original")
 	}
-	// Some 2,000 buckets of two to four bytes.
+	// The sketch has about 2,000 buckets of two to four bytes each.
 	if size := int(unsafe.Sizeof(*c)) + cap(c.packed); size > 8192 || cap(c.packed) != len(c.packed) {
 		t.Errorf("a compact sketch takes %d bytes", size)
 	}
@@ -198,8 +198,8 @@ func TestCompactIsIndependentAndSmall(t *testing.T) {
 }
 
 func TestSketchReset(t *testing.T) {
-	values, weights := draw(3, 100)
-	s := filled(values, weights)
+	values, weights := randomWeightedValues(3, 100)
+	s := sketchOf(values, weights)
 	s.Reset()
 	if !s.Equal(new(Sketch)) || !math.IsNaN(s.Quantile(0.5)) || s.Sum() != 0 {
 		t.Error("a sketch is not empty after Reset")
@@ -207,7 +207,7 @@ func TestSketchReset(t *testing.T) {
 	for i, v := range values {
 		s.Add(v, weights[i])
 	}
-	if !s.Equal(filled(values, weights)) {
+	if !s.Equal(sketchOf(values, weights)) {
 		t.Error("a sketch after Reset counts otherwise")
 	}
 }
@@ -228,7 +228,7 @@ func TestEmptyAndNilSketches(t *testing.T) {
 		if c := s.Compact(); c == nil || c.Count() != 0 {
 			t.Errorf("%s: its compact copy is not empty", name)
 		}
-		into := filled([]int64{3}, []uint64{1})
+		into := sketchOf([]int64{3}, []uint64{1})
 		into.Merge(s)
 		if into.Count() != 1 || into.Max() != 3 {
 			t.Errorf("%s: merging it changed something", name)
@@ -236,9 +236,9 @@ func TestEmptyAndNilSketches(t *testing.T) {
 	}
 }
 
-func TestBucketsAddUp(t *testing.T) {
-	values, weights := draw(4, 1000)
-	s := filled(values, weights)
+func TestBucketWeightsSumToCount(t *testing.T) {
+	values, weights := randomWeightedValues(4, 1000)
+	s := sketchOf(values, weights)
 	last, sum := int64(-1), uint64(0)
 	for b := range s.Buckets() {
 		if b.Low <= last || b.High < b.Low || b.Weight == 0 {
@@ -258,8 +258,8 @@ func TestBucketsAddUp(t *testing.T) {
 	}
 }
 
-// TestHeavyWeights: sums beyond 64 bits stay exact; a total beyond panics.
-func TestHeavyWeights(t *testing.T) {
+// Sums that exceed 64 bits stay exact, but a total weight that exceeds 64 bits panics.
+func TestLargeWeightsStayExactUntilOverflow(t *testing.T) {
 	var s Sketch
 	s.Add(math.MaxInt64, math.MaxUint64-1)
 	s.Add(1, 1)
@@ -274,8 +274,8 @@ func TestHeavyWeights(t *testing.T) {
 	s.Add(1, 1)
 }
 
-func TestSketchPanics(t *testing.T) {
-	for want, do := range map[string]func(){
+func TestInvalidArgumentsPanic(t *testing.T) {
+	for want, action := range map[string]func(){
 		"stats: a sketch takes no negative value, got -1": func() { new(Sketch).Add(-1, 1) },
 		"stats: a quantile must lie in [0, 1], got 1.5":   func() { new(Sketch).Quantile(1.5) },
 		"stats: a quantile must lie in [0, 1], got NaN":   func() { new(Sketch).Quantile(math.NaN()) },
@@ -291,15 +291,15 @@ func TestSketchPanics(t *testing.T) {
 					t.Errorf("panic %q, want %q", message, want)
 				}
 			}()
-			do()
+			action()
 		}()
 	}
 }
 
 func TestAddDoesNotAllocate(t *testing.T) {
-	values, weights := draw(5, 1000)
-	s := filled(values, weights)
-	other := filled(values, weights)
+	values, weights := randomWeightedValues(5, 1000)
+	s := sketchOf(values, weights)
+	other := sketchOf(values, weights)
 	if n := testing.AllocsPerRun(10, func() {
 		for i, v := range values {
 			s.Add(v, weights[i])
@@ -312,22 +312,22 @@ func TestAddDoesNotAllocate(t *testing.T) {
 	}
 }
 
-func TestABlendHasTheWeightAskedForAndTheOthersShape(t *testing.T) {
+func TestMergeScaledSetsWeightAndPreservesShape(t *testing.T) {
 	t.Parallel()
 	var from Sketch
 	stream := rng.New(1, "blend", "values")
 	for range 10_000 {
 		from.Add(int64(stream.ExpDuration(time.Millisecond)), 1)
 	}
-	for _, times := range []float64{1, 3} {
+	for _, scale := range []float64{1, 3} {
 		var to Sketch
-		to.Blend(&from, times, 1e9)
+		to.MergeScaled(&from, scale, 1e9)
 		if to.Count() != 1e9 {
 			t.Errorf("the weight is %d, not 1e9", to.Count())
 		}
-		for _, q := range []float64{0, 0.1, 0.5, 0.99, 1} { // within half a bucket, 1/512, of both
-			if a, b := times*from.Quantile(q), to.Quantile(q); math.Abs(a-b) > a/256 {
-				t.Errorf("quantile %v times %v: %v became %v", q, times, a, b)
+		for _, q := range []float64{0, 0.1, 0.5, 0.99, 1} { // each sketch may be off by half a bucket (1/512)
+			if a, b := scale*from.Quantile(q), to.Quantile(q); math.Abs(a-b) > a/256 {
+				t.Errorf("quantile %v times %v: %v became %v", q, scale, a, b)
 			}
 		}
 	}

@@ -1,6 +1,6 @@
-// Package unit holds the quantities that the simulator computes with. Durations
-// are time.Duration and instants are sim.Time; everything else that has a unit
-// has a type here, so that bytes are not added to records by accident.
+// Package unit defines the physical quantities that the simulator computes with. Durations are
+// time.Duration and points in time are sim.Time. Every other quantity with a unit has a type here,
+// so that bytes cannot be added to records by accident.
 package unit
 
 import (
@@ -12,7 +12,7 @@ import (
 // Bytes is an amount of data in bytes.
 type Bytes int64
 
-// Multiples of a byte. KB and KiB differ, as on a data sheet.
+// Decimal (KB) and binary (KiB) multiples of a byte.
 const (
 	KB  Bytes = 1000
 	MB        = 1000 * KB
@@ -30,10 +30,9 @@ type ByteRate float64
 // Rate is a frequency in 1/s: records, requests or events per second.
 type Rate float64
 
-// TimeFor reports how long moving b takes at rate r, rounded up to a whole
-// nanosecond so that a non-zero transfer never takes zero time.
-// It panics if r is not positive: specs are validated on load, so a zero rate
-// here is a bug.
+// TimeFor returns how long it takes to transfer b at rate r, rounded up to a whole nanosecond so
+// that a non-empty transfer never takes zero time. It panics if r is not positive: specs are
+// validated on load, so a zero rate here is a bug.
 func (r ByteRate) TimeFor(b Bytes) time.Duration {
 	if !(r > 0) {
 		panic(fmt.Sprintf("unit: TimeFor needs a positive rate, got %g B/s", float64(r)))

@@ -1,4 +1,4 @@
-// Package imagetest gives tests what real Kafka runs from.
+// Package imagetest provides tests with a container engine and an image for running real Kafka.
 package imagetest
 
 import (
@@ -9,26 +9,26 @@ import (
 	"github.com/kafkasim/kafkasim/harness/image"
 )
 
-// RealKafka is an engine and an image to run Kafka from. With -short the test is
-// skipped. Without them it is too, or fails where KAFKASIM_REQUIRE_KAFKA=1 says that
-// they must be there.
+// RealKafka returns a container engine and a Kafka image. It skips the test with -short. If the
+// engine or the image is unavailable, it skips the test, or fails it if KAFKASIM_REQUIRE_KAFKA=1 is
+// set.
 func RealKafka(t *testing.T) (*engine.Engine, image.Image) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("real Kafka takes its time")
 	}
-	give := t.Skipf
+	skipOrFail := t.Skipf
 	if os.Getenv("KAFKASIM_REQUIRE_KAFKA") == "1" {
-		give = t.Fatalf
+		skipOrFail = t.Fatalf
 	}
 	e, err := engine.Connect(t.Context(), os.Stderr)
 	if err != nil {
-		give("no real Kafka in this test: %v", err)
+		skipOrFail("no real Kafka in this test: %v", err)
 	}
 	t.Cleanup(func() { _ = e.Close() })
 	found, err := image.Resolve(t.Context(), e.Client(), "", "4.3.1")
 	if err != nil {
-		give("no real Kafka in this test: %v", err)
+		skipOrFail("no real Kafka in this test: %v", err)
 	}
 	return e, found
 }

@@ -1,4 +1,4 @@
-// Package logintest gives tests certificates to log in with.
+// Package logintest provides certificates and client properties for authentication tests.
 package logintest
 
 import (
@@ -19,29 +19,30 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// An Authority signs certificates.
+// An Authority is a certificate authority for tests.
 type Authority struct {
-	Issued
+	KeyPair
 
 	t *testing.T
 }
 
-// Issued is a certificate with its key.
-type Issued struct {
+// A KeyPair is a certificate and its private key.
+type KeyPair struct {
 	Certificate *x509.Certificate
 	Key         *ecdsa.PrivateKey
 }
 
-// New is an authority that nobody knows yet.
-func New(t *testing.T) *Authority {
+// NewAuthority returns a new self-signed certificate authority.
+func NewAuthority(t *testing.T) *Authority {
 	t.Helper()
 	a := &Authority{t: t}
-	a.Issued = a.issue(&x509.Certificate{Subject: pkix.Name{CommonName: "authority"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign})
+	a.KeyPair = a.issue(&x509.Certificate{Subject: pkix.Name{CommonName: "authority"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign})
 	return a
 }
 
-// Issue signs a certificate for a name, and for hosts or their addresses.
-func (a *Authority) Issue(name string, hosts ...string) Issued {
+// Issue returns a signed certificate with the given common name, valid for the given host names or
+// IP addresses.
+func (a *Authority) Issue(name string, hosts ...string) KeyPair {
 	a.t.Helper()
 	c := &x509.Certificate{Subject: pkix.Name{CommonName: name}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
 	for _, host := range hosts {
@@ -54,7 +55,7 @@ func (a *Authority) Issue(name string, hosts ...string) Issued {
 	return a.issue(c)
 }
 
-func (a *Authority) issue(c *x509.Certificate) Issued {
+func (a *Authority) issue(c *x509.Certificate) KeyPair {
 	a.t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -73,16 +74,16 @@ func (a *Authority) issue(c *x509.Certificate) Issued {
 	if err != nil {
 		a.t.Fatal(err)
 	}
-	return Issued{signed, key}
+	return KeyPair{signed, key}
 }
 
-// CertificatePEM is the certificate as text.
-func (i Issued) CertificatePEM() string {
+// CertificatePEM returns the certificate in PEM format.
+func (i KeyPair) CertificatePEM() string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: i.Certificate.Raw}))
 }
 
-// KeyDER is the key in PKCS#8.
-func (i Issued) KeyDER(t *testing.T) []byte {
+// KeyDER returns the private key in PKCS#8 DER format.
+func (i KeyPair) KeyDER(t *testing.T) []byte {
 	t.Helper()
 	der, err := x509.MarshalPKCS8PrivateKey(i.Key)
 	if err != nil {
@@ -91,27 +92,28 @@ func (i Issued) KeyDER(t *testing.T) []byte {
 	return der
 }
 
-// KeyPEM is the key as text.
-func (i Issued) KeyPEM(t *testing.T) string {
+// KeyPEM returns the private key in PEM format.
+func (i KeyPair) KeyPEM(t *testing.T) string {
 	t.Helper()
 	return string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: i.KeyDER(t)}))
 }
 
-// Broker are the settings of brokers whose listener SECURED takes clients by TLS with a certificate, and then by any
-// mechanism. Whoever is inside may do everything, and so may admin, whose password for PLAIN this is.
-func (a *Authority) Broker(password string) map[string]string {
+// BrokerSettings returns settings for brokers whose SECURED listener requires a TLS client
+// certificate and accepts PLAIN, SCRAM and OAUTHBEARER. The super users are anonymous clients of
+// the other listeners and the user admin, whose PLAIN password is password.
+func (a *Authority) BrokerSettings(password string) map[string]string {
 	a.t.Helper()
-	own := a.Issue("broker", "127.0.0.1")
+	brokerCert := a.Issue("broker", "127.0.0.1")
 	const modules, listener = "org.apache.kafka.common.security.", "listener.name.secured."
 	return map[string]string{
 		"authorizer.class.name":                     "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
 		"super.users":                               "User:ANONYMOUS;User:admin",
 		listener + "ssl.client.auth":                "required",
 		listener + "ssl.keystore.type":              "PEM",
-		listener + "ssl.keystore.key":               oneLine(own.KeyPEM(a.t)),
-		listener + "ssl.keystore.certificate.chain": oneLine(own.CertificatePEM()),
+		listener + "ssl.keystore.key":               singleLinePEM(brokerCert.KeyPEM(a.t)),
+		listener + "ssl.keystore.certificate.chain": singleLinePEM(brokerCert.CertificatePEM()),
 		listener + "ssl.truststore.type":            "PEM",
-		listener + "ssl.truststore.certificates":    oneLine(a.CertificatePEM()),
+		listener + "ssl.truststore.certificates":    singleLinePEM(a.CertificatePEM()),
 		listener + "sasl.enabled.mechanisms":        "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER",
 		listener + "plain.sasl.jaas.config":         modules + `plain.PlainLoginModule required user_admin="` + password + `";`,
 		listener + "scram-sha-256.sasl.jaas.config": modules + "scram.ScramLoginModule required;",
@@ -120,28 +122,29 @@ func (a *Authority) Broker(password string) map[string]string {
 	}
 }
 
-// Client is the part about TLS of a client.properties for such brokers.
-func (a *Authority) Client() string {
+// ClientTLSProperties returns the TLS section of a client.properties file for brokers configured
+// with BrokerSettings.
+func (a *Authority) ClientTLSProperties() string {
 	a.t.Helper()
 	trusted, err := pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{a.Certificate}, "changeit")
 	if err != nil {
 		a.t.Fatal(err)
 	}
-	own := a.Issue("client")
-	return "security.protocol=SASL_SSL\nssl.truststore.password=changeit\nssl.truststore.location=" + File(a.t, "trust.jks", trusted) +
-		"\nssl.keystore.type=PEM\nssl.keystore.location=" + File(a.t, "client.pem", []byte(own.KeyPEM(a.t)+own.CertificatePEM())) + "\n"
+	clientCert := a.Issue("client")
+	return "security.protocol=SASL_SSL\nssl.truststore.password=changeit\nssl.truststore.location=" + WriteTempFile(a.t, "trust.jks", trusted) +
+		"\nssl.keystore.type=PEM\nssl.keystore.location=" + WriteTempFile(a.t, "client.pem", []byte(clientCert.KeyPEM(a.t)+clientCert.CertificatePEM())) + "\n"
 }
 
-// User is the part about a user.
-func User(mechanism, name, password string) string {
+// SASLProperties returns the SASL section of a client.properties file for a user.
+func SASLProperties(mechanism, name, password string) string {
 	return "sasl.mechanism=" + mechanism + "\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=" + name + ` password="` + password + "\";\n"
 }
 
-// oneLine is a PEM text as a .properties file has it.
-func oneLine(text string) string { return strings.ReplaceAll(strings.TrimSpace(text), "\n", " ") }
+// singleLinePEM joins PEM text into one line, as a .properties file requires.
+func singleLinePEM(text string) string { return strings.ReplaceAll(strings.TrimSpace(text), "\n", " ") }
 
-// File writes a file of its own, and returns its path.
-func File(t *testing.T, name string, content []byte) string {
+// WriteTempFile writes content to a file in a new temporary directory and returns its path.
+func WriteTempFile(t *testing.T, name string, content []byte) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(path, content, 0o600); err != nil {

@@ -6,17 +6,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Activate makes a controller the active one at now (ClusterControlManager.activate).
-// Every unfenced broker gets a full session from now. What the predecessor knew
-// of heartbeats is gone: a fenced broker has no session, so that it may register
-// at once (in 4.0 it gets one too), reported offsets are unknown, and a
-// controlled shutdown under way starts anew. It writes nothing.
+// Activate makes a controller active at time now (ClusterControlManager.activate). Every unfenced
+// broker gets a full session starting now. The previous controller's heartbeat state is lost: a
+// fenced broker has no session and may register immediately (in 4.0 it gets a session too),
+// reported offsets are unknown, and a controlled shutdown in progress starts over. Activate writes
+// no records.
 func (c *Controller) Activate(now sim.Time) {
 	for i := range c.brokers {
 		broker := &c.brokers[i]
 		broker.MetadataOffset = -1
 		broker.shutdownOffset = -1
-		broker.ContactKnown = !broker.Fenced || c.config.Version == scenario.V40
+		broker.HasSession = !broker.Fenced || c.config.Version == scenario.V40
 		broker.LastContact = now
 	}
 }
@@ -24,90 +24,89 @@ func (c *Controller) Activate(now sim.Time) {
 // RegisterRequest asks for the registration of a new incarnation of a broker.
 type RegisterRequest struct {
 	Broker kafka.BrokerID
-	// Incarnation names the broker's process among all that it has had
+	// Incarnation distinguishes this process from the broker's earlier processes
 	// (BrokerLifecycleManager.incarnationId).
 	Incarnation int32
-	// Clean says that the broker found the proof of a clean shutdown, and
-	// PreviousEpoch is the epoch that it read there (.kafka_cleanshutdown).
-	// Both must hold: the epoch has to be the one that the controller stores.
-	Clean         bool
+	// CleanShutdown is true if the broker found the .kafka_cleanshutdown file, and PreviousEpoch is
+	// the epoch stored in that file. The shutdown counts as clean only if PreviousEpoch also
+	// matches the epoch known to the controller.
+	CleanShutdown bool
 	PreviousEpoch kafka.BrokerEpoch
-	// EmptyDirectory says that the log directory is a new one with its own id:
-	// the disk was replaced. The broker leads nothing that it led or followed
-	// before until AssignDirectory has told where its replicas now are.
+	// EmptyDirectory is true if the disk was replaced, so the log directory is new and has a new
+	// id. The broker cannot lead any of its earlier partitions until AssignDirectory reports the
+	// new location of its replicas.
 	EmptyDirectory bool
 }
 
-// RegisterResult answers a registration.
+// RegisterResult is the response to a RegisterRequest.
 type RegisterResult struct {
-	Epoch   kafka.BrokerEpoch // of the new incarnation; 0 if refused
-	Refused bool              // DUPLICATE_BROKER_REGISTRATION: try again after 2 s
+	Epoch    kafka.BrokerEpoch // broker epoch of the new incarnation; 0 if rejected
+	Rejected bool              // DUPLICATE_BROKER_REGISTRATION: try again after 2 s
 }
 
-// Register starts a new incarnation of a broker, fenced
-// (ClusterControlManager.registerBroker). It is refused while the session of the
-// old epoch runs, after a clean shutdown too and whether the broker is fenced or
-// not (KAFKA-17793). The old incarnation leaves all ISRs, which moves its leaders
-// if it was not fenced before; with ELR one without proof of a clean shutdown
-// also leaves the ELRs (ReplicationControlManager.handleBrokerShutdown).
+// Register registers a new incarnation of a broker in the fenced state
+// (ClusterControlManager.registerBroker). The request is rejected while the session of the old
+// epoch is valid, even after a clean shutdown and whether or not the broker is fenced
+// (KAFKA-17793). The old incarnation is removed from all ISRs, which moves its leaderships unless
+// it was already fenced. With ELR, a broker without proof of a clean shutdown is also removed from
+// the ELRs (ReplicationControlManager.handleBrokerShutdown).
 //
-// A process that registers twice, because it has never had the first answer, keeps
-// its registration and its epoch.
+// A process that registers again because it never received the first response keeps its
+// registration and epoch.
 func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka.Change) (RegisterResult, []kafka.Change) {
 	b, broker := request.Broker, c.broker(request.Broker)
 	if request.Incarnation == broker.incarnation {
 		return RegisterResult{Epoch: broker.Epoch}, out
 	}
-	if broker.ContactKnown && !c.expired(broker.LastContact, now) {
-		return RegisterResult{Refused: true}, out
+	if broker.HasSession && !c.isSessionExpired(broker.LastContact, now) {
+		return RegisterResult{Rejected: true}, out
 	}
 	epoch := kafka.BrokerEpoch(c.offset + 1) // QuorumController.registerBroker: nextWriteOffset
-	except := nobody()
-	if clean := request.Clean && request.PreviousEpoch == broker.Epoch; c.config.ELR && !clean {
-		except.unclean = b
-		out = c.leaveISRs(b, except, out)
-		out = c.leaveELRs(b, except, out)
+	overrides := noOverrides()
+	if clean := request.CleanShutdown && request.PreviousEpoch == broker.Epoch; c.config.ELR && !clean {
+		overrides.uncleanShutdownBroker = b
+		out = c.removeFromISRs(b, overrides, out)
+		out = c.removeFromELRs(b, overrides, out)
 	} else {
-		except.remove = b
-		out = c.leaveISRs(b, except, out)
+		overrides.brokerToRemove = b
+		out = c.removeFromISRs(b, overrides, out)
 	}
 	broker.BrokerState = BrokerState{Epoch: epoch, Fenced: true}
 	broker.incarnation, broker.shutdownOffset = request.Incarnation, -1
-	broker.emptyDirectory = broker.emptyDirectory || request.EmptyDirectory
-	out = c.brokerRecorded(kafka.BrokerRegistered, b, out)
+	broker.hasEmptyDirectory = broker.hasEmptyDirectory || request.EmptyDirectory
+	out = c.appendBrokerRecord(kafka.BrokerRegistered, b, out)
 	broker.registerOffset = c.offset
 	return RegisterResult{Epoch: epoch}, out
 }
 
-// AssignDirectory tells the controller that the replicas of a broker that
-// registered with an empty directory now live there
-// (ReplicationControlManager.handleAssignReplicasToDirs). A broker sends it when it
-// has applied the metadata log for the first time, which it awaits before it asks
-// to be unfenced (core/.../server/BrokerServer.scala). The change itself elects
-// nobody whom it makes eligible: that waits for the next thing that touches the
-// partition. It is false if the epoch is not the broker's.
+// AssignDirectory assigns the replicas of a broker that registered with an empty log directory to
+// that directory (ReplicationControlManager.handleAssignReplicasToDirs). A broker sends this
+// request after it first applies the metadata log, which happens before it asks to be unfenced
+// (core/.../server/BrokerServer.scala). A replica that becomes eligible is not elected until the
+// next change to its partition. AssignDirectory returns false if epoch is not the broker's current
+// epoch.
 func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, out []kafka.Change) (bool, []kafka.Change) {
 	broker := c.broker(b)
 	if broker.Epoch != epoch {
 		return false, out
 	}
-	if !broker.emptyDirectory {
+	if !broker.hasEmptyDirectory {
 		return true, out
 	}
-	for _, replica := range c.hosted[b-1] {
+	for _, replica := range c.hostedReplicas[b-1] {
 		p := replica.partition
 		if c.partitions[p].Absent.Has(replica.index) {
 			continue
 		}
-		change := c.proposal(p, electOnline, nobody())
-		next, kind := c.changed(p, &change)
+		change := c.newPartitionChange(p, electOnline, noOverrides())
+		next, kind := c.applyChange(p, &change)
 		if next == c.partitions[p] {
-			next.PartitionEpoch++ // the directory itself is a change
+			next.PartitionEpoch++ // the directory assignment alone bumps the partition epoch
 		}
-		c.replace(p, next)
-		out = c.record(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+		c.storePartition(p, next)
+		out = c.appendRecord(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
 	}
-	broker.emptyDirectory = false
+	broker.hasEmptyDirectory = false
 	return true, out
 }
 
@@ -116,18 +115,18 @@ func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, 
 type HeartbeatRequest struct {
 	Broker         kafka.BrokerID
 	Epoch          kafka.BrokerEpoch
-	MetadataOffset int64 // last record that it has applied
+	MetadataOffset int64 // offset of the last metadata record that the broker has applied
 	WantFence      bool  // not ready to serve yet
 	WantShutdown   bool
 }
 
-// HeartbeatResult answers a heartbeat.
+// HeartbeatResult is the response to a HeartbeatRequest.
 type HeartbeatResult struct {
 	Fenced               bool
-	CaughtUp             bool // it has applied its own registration
+	CaughtUp             bool // the broker has applied its own registration record
 	InControlledShutdown bool
-	ShouldShutdown       bool // it may exit
-	StaleEpoch           bool // STALE_BROKER_EPOCH: not the present incarnation; all else is unset
+	ShouldShutdown       bool // the broker may exit
+	StaleEpoch           bool // STALE_BROKER_EPOCH: sent by an old incarnation; all other fields are unset
 }
 
 // controlState is Kafka's BrokerControlState.
@@ -140,27 +139,27 @@ const (
 	stateShutdownNow
 )
 
-// Heartbeat takes a broker's heartbeat: it renews the session, and may unfence
-// the broker, fence it, begin its controlled shutdown or grant its exit
+// Heartbeat handles a broker heartbeat. It renews the session, and may unfence the broker, fence
+// it, begin its controlled shutdown or allow it to exit
 // (ReplicationControlManager.processBrokerHeartbeat).
 func (c *Controller) Heartbeat(now sim.Time, request HeartbeatRequest, out []kafka.Change) (HeartbeatResult, []kafka.Change) {
 	b, broker := request.Broker, c.broker(request.Broker)
 	if request.Epoch != broker.Epoch {
 		return HeartbeatResult{StaleEpoch: true}, out
 	}
-	broker.LastContact, broker.ContactKnown = now, true
+	broker.LastContact, broker.HasSession = now, true
 	caughtUp := request.MetadataOffset >= broker.registerOffset
-	present := broker.controlState()
-	next := c.nextControlState(present, broker, request)
+	current := broker.controlState()
+	next := c.nextControlState(current, broker, request)
 	broker.MetadataOffset = request.MetadataOffset
-	if next != present {
+	if next != current {
 		switch next {
 		case stateFenced, stateShutdownNow:
 			out = c.fence(b, out)
 		case stateUnfenced:
 			out = c.unfence(b, out)
 		case stateControlledShutdown:
-			out = c.beginShutdown(b, out)
+			out = c.beginControlledShutdown(b, out)
 		}
 	}
 	return HeartbeatResult{
@@ -171,7 +170,7 @@ func (c *Controller) Heartbeat(now sim.Time, request HeartbeatRequest, out []kaf
 	}, out
 }
 
-// controlState is where the broker stands in its life.
+// controlState returns the broker's current lifecycle state.
 func (b *brokerRecord) controlState() controlState {
 	switch {
 	case b.shutdownOffset >= 0:
@@ -183,10 +182,11 @@ func (b *brokerRecord) controlState() controlState {
 	}
 }
 
-// nextControlState is BrokerHeartbeatManager.calculateNextBrokerState.
-func (c *Controller) nextControlState(present controlState, broker *brokerRecord, request HeartbeatRequest) controlState {
-	leads := broker.leads > 0
-	switch present {
+// nextControlState returns the broker's state after a heartbeat
+// (BrokerHeartbeatManager.calculateNextBrokerState).
+func (c *Controller) nextControlState(current controlState, broker *brokerRecord, request HeartbeatRequest) controlState {
+	hasLeaders := broker.leaderCount > 0
+	switch current {
 	case stateFenced:
 		switch {
 		case request.WantShutdown:
@@ -197,7 +197,7 @@ func (c *Controller) nextControlState(present controlState, broker *brokerRecord
 		return stateFenced
 	case stateUnfenced:
 		switch {
-		case request.WantShutdown && (request.WantFence || !leads):
+		case request.WantShutdown && (request.WantFence || !hasLeaders):
 			return stateShutdownNow
 		case request.WantFence:
 			return stateFenced
@@ -206,24 +206,23 @@ func (c *Controller) nextControlState(present controlState, broker *brokerRecord
 		}
 		return stateUnfenced
 	case stateControlledShutdown:
-		if leads || !c.readByAll(broker.shutdownOffset) {
+		if hasLeaders || !c.isAppliedByAllBrokers(broker.shutdownOffset) {
 			return stateControlledShutdown
 		}
 		return stateShutdownNow
-	case stateShutdownNow: // no broker rests in it
+	case stateShutdownNow: // transient: a broker never stays in this state
 	}
 	return stateShutdownNow
 }
 
-// readByAll says whether every active broker has reported that it applied the
-// metadata log up to offset; with no active broker there is nobody to wait for
-// (BrokerHeartbeatManager.lowestActiveOffset).
-func (c *Controller) readByAll(offset int64) bool {
+// isAppliedByAllBrokers reports whether every active broker has reported applying the metadata log
+// up to offset. It returns true if no broker is active (BrokerHeartbeatManager.lowestActiveOffset).
+func (c *Controller) isAppliedByAllBrokers(offset int64) bool {
 	for i := range c.brokers {
 		broker := &c.brokers[i]
-		// Activate makes a broker that was in controlled shutdown active here,
-		// though its registration still says otherwise: Kafka's active set is
-		// the heartbeat manager's own.
+		// After Activate, a broker that was in controlled shutdown counts as active here even
+		// though its registration does not. Kafka's heartbeat manager keeps its own set of active
+		// brokers.
 		if !broker.Fenced && broker.shutdownOffset < 0 && broker.MetadataOffset < offset {
 			return false
 		}
@@ -231,65 +230,63 @@ func (c *Controller) readByAll(offset int64) bool {
 	return true
 }
 
-// fence takes b out of all ISRs, moves its leaders and fences it, in this order
-// (handleBrokerFenced). Fencing a fenced broker writes nothing that changes
-// anything, so it writes nothing here.
+// fence removes b from all ISRs, moves its leaderships and then fences it (handleBrokerFenced). It
+// writes no record for a broker that is already fenced, since that record would change nothing.
 func (c *Controller) fence(b kafka.BrokerID, out []kafka.Change) []kafka.Change {
 	broker := c.broker(b)
 	broker.shutdownOffset = -1
 	if broker.Fenced {
 		return out
 	}
-	except := nobody()
-	except.remove = b
-	out = c.leaveISRs(b, except, out)
+	overrides := noOverrides()
+	overrides.brokerToRemove = b
+	out = c.removeFromISRs(b, overrides, out)
 	broker.Fenced = true
-	return c.brokerRecorded(kafka.BrokerFenced, b, out)
+	return c.appendBrokerRecord(kafka.BrokerFenced, b, out)
 }
 
-// unfence makes b eligible and gives each leaderless partition of the cluster a
-// chance, no other (handleBrokerUnfenced).
+// unfence makes b eligible and attempts an election for every leaderless partition. Partitions that
+// have a leader are not touched (handleBrokerUnfenced).
 func (c *Controller) unfence(b kafka.BrokerID, out []kafka.Change) []kafka.Change {
 	broker := c.broker(b)
-	out = c.brokerRecorded(kafka.BrokerUnfenced, b, out)
+	out = c.appendBrokerRecord(kafka.BrokerUnfenced, b, out)
 	broker.Fenced = false
-	except := nobody()
-	except.add = b
-	for p, some := c.leaderless.next(0); some; p, some = c.leaderless.next(p + 1) {
-		out = c.adjust(p, except, out)
+	overrides := noOverrides()
+	overrides.brokerToAdd = b
+	for p, ok := c.leaderless.next(0); ok; p, ok = c.leaderless.next(p + 1) {
+		out = c.updateLeaderAndISR(p, overrides, out)
 	}
 	return out
 }
 
-// beginShutdown takes b out of all ISRs and moves its leaders
-// (handleBrokerInControlledShutdown). Its exit waits until the other brokers
-// have applied the last record of this batch.
-func (c *Controller) beginShutdown(b kafka.BrokerID, out []kafka.Change) []kafka.Change {
+// beginControlledShutdown removes b from all ISRs and moves its leaderships
+// (handleBrokerInControlledShutdown). The broker may not exit until the other brokers have applied
+// the last record of this batch.
+func (c *Controller) beginControlledShutdown(b kafka.BrokerID, out []kafka.Change) []kafka.Change {
 	broker := c.broker(b)
 	if !broker.InControlledShutdown {
-		out = c.brokerRecorded(kafka.BrokerInControlledShutdown, b, out)
+		out = c.appendBrokerRecord(kafka.BrokerInControlledShutdown, b, out)
 		broker.InControlledShutdown = true
 	}
-	except := nobody()
-	except.remove = b
-	out = c.leaveISRs(b, except, out)
+	overrides := noOverrides()
+	overrides.brokerToRemove = b
+	out = c.removeFromISRs(b, overrides, out)
 	broker.shutdownOffset = c.offset
 	return out
 }
 
-// FenceStale fences one broker whose last contact is longer ago than the
-// session timeout, the one with the lowest id, and names it; NoBroker says that
-// none was fenced (maybeFenceOneStaleBroker). Call it every StaleCheckPeriod, and
-// TaskRepeatDelay after a pass that fenced one. Kafka walks a hash map, and
-// spends a further pass on an expired session of a fenced broker or of an epoch
-// that is no more; here those are dropped on the way.
+// FenceStale fences the lowest-numbered broker whose session has expired and returns its id, or
+// NoBroker if there is none (maybeFenceOneStaleBroker). Call it every StaleCheckPeriod, and
+// TaskRepeatDelay after a pass that fenced a broker. Kafka iterates over a hash map and spends a
+// separate pass on each expired session of a fenced broker or an obsolete epoch; this method drops
+// such sessions as it scans.
 func (c *Controller) FenceStale(now sim.Time, out []kafka.Change) (kafka.BrokerID, []kafka.Change) {
 	for i := range c.brokers {
 		broker := &c.brokers[i]
-		if !broker.ContactKnown || !c.expired(broker.LastContact, now) {
+		if !broker.HasSession || !c.isSessionExpired(broker.LastContact, now) {
 			continue
 		}
-		broker.ContactKnown = false
+		broker.HasSession = false
 		if !broker.Fenced {
 			return kafka.BrokerID(i + 1), c.fence(kafka.BrokerID(i+1), out)
 		}
@@ -297,8 +294,8 @@ func (c *Controller) FenceStale(now sim.Time, out []kafka.Change) (kafka.BrokerI
 	return kafka.NoBroker, out
 }
 
-// expired says whether a session last renewed at contact is over at now
+// isSessionExpired reports whether a session last renewed at contact has expired by now
 // (BrokerHeartbeatTracker.isExpired).
-func (c *Controller) expired(contact, now sim.Time) bool {
+func (c *Controller) isSessionExpired(contact, now sim.Time) bool {
 	return contact.Add(c.config.SessionTimeout) < now
 }

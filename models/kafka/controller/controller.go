@@ -1,5 +1,5 @@
-// Package controller holds what the controllers of a cluster decide: who leads a partition,
-// which replicas are in sync, which brokers are fenced, and who of them is the active one.
+// Package controller implements the decisions of a cluster's controllers: partition leadership, ISR
+// membership, broker fencing, and which controller is active.
 package controller
 
 import (
@@ -11,71 +11,68 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Periods of the active controller's own tasks. Each first runs one period
-// after its activation (PeriodicTaskControlManager).
+// Periods of the active controller's periodic tasks. Each task first runs one period after the
+// controller becomes active (PeriodicTaskControlManager).
 const (
 	// ElectionTaskPeriod is the default of leader.imbalance.check.interval.seconds
 	// and of unclean.leader.election.interval.ms (ReplicationConfigs).
 	ElectionTaskPeriod = 300 * time.Second
-	// TaskRepeatDelay is the pause before a task runs again when it left work
-	// undone: a broker was fenced, or the limit of elections was reached
-	// (PeriodicTask.DEFAULT_IMMEDIATE_PERIOD_NS).
+	// TaskRepeatDelay is the delay before a task runs again when it may have work left, because it
+	// fenced a broker or reached the election limit (PeriodicTask.DEFAULT_IMMEDIATE_PERIOD_NS).
 	TaskRepeatDelay = 10 * time.Millisecond
-	// maxElectionsPerTask bounds a run of an election task
+	// maxElectionsPerTask limits the elections in one run of an election task
 	// (ReplicationControlManager.MAX_ELECTIONS_PER_IMBALANCE).
 	maxElectionsPerTask = 1000
 )
 
-// StaleCheckPeriod is the raster on which the active controller calls
-// FenceStale: an eighth of broker.session.timeout.ms, at least 1 ms
-// (QuorumController.maybeFenceStaleBrokerPeriodNs). After a pass that fenced a
-// broker the next one follows TaskRepeatDelay later.
+// StaleCheckPeriod returns the interval at which the active controller calls FenceStale: an eighth
+// of broker.session.timeout.ms, but at least 1 ms (QuorumController.maybeFenceStaleBrokerPeriodNs).
+// After a pass that fenced a broker, the next pass follows TaskRepeatDelay later.
 func StaleCheckPeriod(session time.Duration) time.Duration {
 	return max(time.Millisecond, session/8)
 }
 
-// Config is what a controller is started with.
+// Config holds the startup settings of a controller.
 type Config struct {
 	SessionTimeout time.Duration    // broker.session.timeout.ms, more than 0
 	ELR            bool             // feature eligible.leader.replicas.version = 1
 	Version        scenario.Version // release line whose rules apply
 }
 
-// PartitionInfo is a partition as it is created.
+// PartitionInfo describes a partition at creation.
 type PartitionInfo struct {
 	Replicas          []kafka.BrokerID // assignment, preferred leader first, 1 to MaxReplicas
-	Later             int              // how many of the last ones are absent, until Reassign names them
+	AbsentCount       int              // number of trailing Replicas that do not exist until Reassign adds them
 	MinInsyncReplicas int              // min.insync.replicas of its topic, at least 1
 	UncleanElection   bool             // unclean.leader.election.enable of its topic
 }
 
-// BrokerState is the registration of a broker and what the active controller
-// remembers of its heartbeats.
+// BrokerState holds a broker's registration and its heartbeat state on the active controller.
 type BrokerState struct {
 	Epoch                kafka.BrokerEpoch
 	Fenced               bool
-	InControlledShutdown bool     // stays until the broker registers again
-	ContactKnown         bool     // this epoch has a session, perhaps an expired one
-	LastContact          sim.Time // valid if ContactKnown
-	MetadataOffset       int64    // as last reported; -1: not since the last change of the registration
+	InControlledShutdown bool     // stays set until the broker registers again
+	HasSession           bool     // this broker epoch has a session, which may have expired
+	LastContact          sim.Time // valid if HasSession
+	MetadataOffset       int64    // last reported offset; -1 if none since the registration last changed
 }
 
-// brokerRecord is a broker with the parts that nobody outside needs.
+// brokerRecord extends BrokerState with fields that are private to the controller.
 type brokerRecord struct {
 	BrokerState
-	incarnation    int32 // of its process; 0: that of the beginning
-	registerOffset int64 // of its registration record
-	shutdownOffset int64 // its exit waits until the active brokers have read this far; -1: not in controlled shutdown
-	leads          int32 // partitions that it leads
-	emptyDirectory bool  // its log directory is not the one that the assignments name
+	incarnation       int32 // id of the broker process; 0 for the initial process
+	registerOffset    int64 // metadata offset of the broker's registration record
+	shutdownOffset    int64 // offset that active brokers must reach before this broker exits; -1 unless in controlled shutdown
+	leaderCount       int32 // number of partitions that the broker leads
+	hasEmptyDirectory bool  // the log directory is new, and the assignments still name the old one
 }
 
-// active says that the broker may lead and be in an ISR
+// isActive reports whether the broker may be a leader or an ISR member
 // (ClusterControlManager.isActive).
-func (b *brokerRecord) active() bool { return !b.Fenced && !b.InControlledShutdown }
+func (b *brokerRecord) isActive() bool { return !b.Fenced && !b.InControlledShutdown }
 
-// replicaOf is one replica of a broker.
-type replicaOf struct {
+// hostedReplica identifies one replica hosted by a broker.
+type hostedReplica struct {
 	partition kafka.PartitionID
 	index     kafka.ReplicaIndex
 }
@@ -86,26 +83,25 @@ type partitionSettings struct {
 	uncleanElection   bool
 }
 
-// A Controller is the state of the metadata log together with the soft state of
-// the active controller: one log, so a failover is a call of Activate and not
-// another value. It follows ReplicationControlManager, ClusterControlManager
-// and BrokerHeartbeatManager. It does nothing by itself: while no controller is
-// active the caller calls nothing.
+// A Controller holds the state of the metadata log and the soft state of the active controller.
+// There is only one log, so a failover is a call to Activate rather than a new Controller. It
+// follows ReplicationControlManager, ClusterControlManager and BrokerHeartbeatManager. It is
+// passive: the caller must not call it while no controller is active.
 //
-// Inputs append the records they write to a slice of the caller and return it.
-// The records of one call are one atomic batch.
+// Input methods append the records they write to a slice owned by the caller, and return that
+// slice. The records of one call form an atomic batch.
 type Controller struct {
 	config     Config
-	offset     int64 // of the last record
+	offset     int64 // offset of the last metadata record
 	brokers    []brokerRecord
 	partitions []kafka.PartitionState
 	settings   []partitionSettings
 	leaderless partitionSet
-	imbalanced partitionSet // not led by their preferred replica
+	imbalanced partitionSet // partitions not led by their preferred replica
 
-	assignments [][]kafka.BrokerID     // by partition; never changes
-	hosted      [][]replicaOf          // by broker; never changes
-	orders      [][]kafka.ReplicaIndex // by partition, of those that were reassigned; nil: none was
+	assignments    [][]kafka.BrokerID     // indexed by partition; immutable
+	hostedReplicas [][]hostedReplica      // indexed by broker; immutable
+	replicaOrders  [][]kafka.ReplicaIndex // replica order of each reassigned partition; nil until the first reassignment
 }
 
 // New returns the controller of a healthy cluster at time 0: brokers
@@ -117,31 +113,31 @@ func New(config Config, brokers int, partitions []PartitionInfo) *Controller {
 		panic(fmt.Sprintf("kafka: session timeout %s", config.SessionTimeout))
 	}
 	c := &Controller{
-		config:      config,
-		offset:      int64(2*brokers + len(partitions)),
-		brokers:     make([]brokerRecord, brokers),
-		partitions:  make([]kafka.PartitionState, len(partitions)),
-		settings:    make([]partitionSettings, len(partitions)),
-		leaderless:  newPartitionSet(len(partitions)),
-		imbalanced:  newPartitionSet(len(partitions)),
-		assignments: make([][]kafka.BrokerID, len(partitions)),
-		hosted:      make([][]replicaOf, brokers),
+		config:         config,
+		offset:         int64(2*brokers + len(partitions)),
+		brokers:        make([]brokerRecord, brokers),
+		partitions:     make([]kafka.PartitionState, len(partitions)),
+		settings:       make([]partitionSettings, len(partitions)),
+		leaderless:     newPartitionSet(len(partitions)),
+		imbalanced:     newPartitionSet(len(partitions)),
+		assignments:    make([][]kafka.BrokerID, len(partitions)),
+		hostedReplicas: make([][]hostedReplica, brokers),
 	}
 	for i := range c.brokers {
 		c.brokers[i] = brokerRecord{
-			BrokerState:    BrokerState{Epoch: kafka.BrokerEpoch(i + 1), ContactKnown: true, MetadataOffset: c.offset},
+			BrokerState:    BrokerState{Epoch: kafka.BrokerEpoch(i + 1), HasSession: true, MetadataOffset: c.offset},
 			registerOffset: int64(i + 1),
 			shutdownOffset: -1,
 		}
 	}
 	for i := range partitions {
-		c.create(kafka.PartitionID(i), &partitions[i])
+		c.createPartition(kafka.PartitionID(i), &partitions[i])
 	}
 	return c
 }
 
-// create adds a partition as New promises it.
-func (c *Controller) create(p kafka.PartitionID, info *PartitionInfo) {
+// createPartition adds partition p with all replicas in sync and the first one as leader.
+func (c *Controller) createPartition(p kafka.PartitionID, info *PartitionInfo) {
 	n := len(info.Replicas)
 	if n == 0 || n > kafka.MaxReplicas || info.MinInsyncReplicas < 1 {
 		panic(fmt.Sprintf("kafka: partition %d with %d replicas and min.insync.replicas %d", p, n, info.MinInsyncReplicas))
@@ -155,13 +151,13 @@ func (c *Controller) create(p kafka.PartitionID, info *PartitionInfo) {
 				panic(fmt.Sprintf("kafka: partition %d twice on broker %d", p, b))
 			}
 		}
-		c.hosted[b-1] = append(c.hosted[b-1], replicaOf{p, kafka.ReplicaIndex(i)})
+		c.hostedReplicas[b-1] = append(c.hostedReplicas[b-1], hostedReplica{p, kafka.ReplicaIndex(i)})
 	}
 	c.assignments[p] = info.Replicas
 	c.settings[p] = partitionSettings{info.MinInsyncReplicas, info.UncleanElection}
-	c.partitions[p] = kafka.PartitionState{LastKnownLeader: kafka.NoReplica, ISR: kafka.AllReplicas(n - info.Later)}
+	c.partitions[p] = kafka.PartitionState{LastKnownLeader: kafka.NoReplica, ISR: kafka.AllReplicas(n - info.AbsentCount)}
 	c.partitions[p].Absent = kafka.AllReplicas(n) &^ c.partitions[p].ISR
-	c.broker(info.Replicas[0]).leads++
+	c.broker(info.Replicas[0]).leaderCount++
 }
 
 // Partition returns the state of p.
@@ -174,12 +170,12 @@ func (c *Controller) Broker(b kafka.BrokerID) BrokerState { return c.broker(b).B
 // that has applied every change so far reports it in its heartbeats.
 func (c *Controller) MetadataOffset() int64 { return c.offset }
 
-// Assignment returns the replicas of p, preferred leader first. It is not to be
-// changed.
+// Assignment returns the replicas of p, preferred leader first. The caller must not modify the
+// slice.
 func (c *Controller) Assignment(p kafka.PartitionID) []kafka.BrokerID { return c.assignments[p] }
 
-// EffectiveMinISR is min.insync.replicas of p's topic, at most its replication
-// factor (getTopicEffectiveMinIsr; KAFKA-15583).
+// EffectiveMinISR returns min.insync.replicas of p's topic, capped at its replication factor
+// (getTopicEffectiveMinIsr; KAFKA-15583).
 func (c *Controller) EffectiveMinISR(p kafka.PartitionID) int {
 	return scenario.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-c.partitions[p].Absent.Len())
 }
@@ -192,115 +188,118 @@ func (c *Controller) broker(b kafka.BrokerID) *brokerRecord {
 	return &c.brokers[b-1]
 }
 
-// record writes one record to the metadata log.
-func (c *Controller) record(change kafka.Change, out []kafka.Change) []kafka.Change {
+// appendRecord writes one record to the metadata log.
+func (c *Controller) appendRecord(change kafka.Change, out []kafka.Change) []kafka.Change {
 	c.offset++
 	return append(out, change)
 }
 
-// brokerRecorded writes a record about a broker. The heartbeat manager forgets
-// the offset that the broker reported when it replays one, because it has set
-// the fencing state before (BrokerHeartbeatManager.register): the next heartbeat
-// brings it back, and until then a controlled shutdown of another broker waits.
-func (c *Controller) brokerRecorded(kind kafka.ChangeKind, b kafka.BrokerID, out []kafka.Change) []kafka.Change {
+// appendBrokerRecord writes a record about broker b. When Kafka replays such a record, the
+// heartbeat manager resets the broker's reported offset, because it has already set the fencing
+// state (BrokerHeartbeatManager.register). The next heartbeat restores the offset; until then, a
+// controlled shutdown of another broker has to wait.
+func (c *Controller) appendBrokerRecord(kind kafka.ChangeKind, b kafka.BrokerID, out []kafka.Change) []kafka.Change {
 	broker := c.broker(b)
 	broker.MetadataOffset = -1
-	return c.record(kafka.Change{Kind: kind, Broker: b, Epoch: broker.Epoch}, out)
+	return c.appendRecord(kafka.Change{Kind: kind, Broker: b, Epoch: broker.Epoch}, out)
 }
 
-// update applies change to p, and writes a record if that makes a difference.
-func (c *Controller) update(p kafka.PartitionID, change *partitionChange, out []kafka.Change) []kafka.Change {
+// updatePartition applies change to p and writes a record if the state changed.
+func (c *Controller) updatePartition(p kafka.PartitionID, change *partitionChange, out []kafka.Change) []kafka.Change {
 	old := c.partitions[p]
-	next, kind := c.changed(p, change)
+	next, kind := c.applyChange(p, change)
 	if next == old {
 		return out
 	}
-	c.replace(p, next)
-	return c.record(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+	c.storePartition(p, next)
+	return c.appendRecord(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
 }
 
-// replace stores the new state of p and keeps the indexes right.
-func (c *Controller) replace(p kafka.PartitionID, next kafka.PartitionState) {
+// storePartition stores the new state of p and updates the leader counts and indexes.
+func (c *Controller) storePartition(p kafka.PartitionID, next kafka.PartitionState) {
 	old := c.partitions[p]
 	c.partitions[p] = next
 	if old.Leader == next.Leader {
 		return
 	}
 	if old.Leader != kafka.NoReplica {
-		c.broker(c.assignments[p][old.Leader]).leads--
+		c.broker(c.assignments[p][old.Leader]).leaderCount--
 	}
 	if next.Leader != kafka.NoReplica {
-		c.broker(c.assignments[p][next.Leader]).leads++
+		c.broker(c.assignments[p][next.Leader]).leaderCount++
 	}
 	c.leaderless.set(p, next.Leader == kafka.NoReplica)
-	c.imbalanced.set(p, next.Leader != c.Preferred(p))
+	c.imbalanced.set(p, next.Leader != c.PreferredReplica(p))
 }
 
-// exclusion names the brokers that a change of registrations under way puts in
-// another light than their present records do. NoBroker stands for none.
-type exclusion struct {
-	remove  kafka.BrokerID // leaves ISR and leadership
-	add     kafka.BrokerID // counts as unfenced
-	unclean kafka.BrokerID // leaves ISR, ELR and leadership
+// brokerOverrides names the brokers whose registration is about to change, and which a partition
+// update must therefore treat differently from their current records. Unused fields are NoBroker.
+type brokerOverrides struct {
+	brokerToRemove        kafka.BrokerID // is removed from the ISR and loses leadership
+	brokerToAdd           kafka.BrokerID // is treated as unfenced
+	uncleanShutdownBroker kafka.BrokerID // is removed from the ISR and ELR and loses leadership
 }
 
-// nobody is the exclusion of nobody.
-func nobody() exclusion { return exclusion{kafka.NoBroker, kafka.NoBroker, kafka.NoBroker} }
+// noOverrides returns a brokerOverrides that names no broker.
+func noOverrides() brokerOverrides {
+	return brokerOverrides{kafka.NoBroker, kafka.NoBroker, kafka.NoBroker}
+}
 
-// proposal is a change of p that asks for nothing yet.
-func (c *Controller) proposal(p kafka.PartitionID, mode electionMode, except exclusion) partitionChange {
+// newPartitionChange returns a change of p that requests nothing beyond the given overrides.
+func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, overrides brokerOverrides) partitionChange {
 	state := &c.partitions[p]
 	change := partitionChange{
-		targetISR:     state.ISR,
-		recovering:    state.Recovering,
-		minISR:        c.EffectiveMinISR(p),
-		mode:          mode,
-		order:         c.order(p),
-		elr:           c.config.ELR,
-		deadLastKnown: c.config.Version == scenario.V40,
+		targetISR:                state.ISR,
+		recovering:               state.Recovering,
+		minISR:                   c.EffectiveMinISR(p),
+		mode:                     mode,
+		replicaOrder:             c.replicaOrder(p),
+		elrEnabled:               c.config.ELR,
+		allowDeadLastKnownLeader: c.config.Version == scenario.V40,
 	}
 	for i, b := range c.assignments[p] {
 		replica, broker := kafka.ReplicaIndex(i), c.broker(b)
 		switch {
-		case b == except.remove:
+		case b == overrides.brokerToRemove:
 			change.targetISR = change.targetISR.Without(replica)
-		case b == except.unclean:
+		case b == overrides.uncleanShutdownBroker:
 			change.targetISR = change.targetISR.Without(replica)
 			change.uncleanShutdown = change.uncleanShutdown.With(replica)
-		case broker.emptyDirectory || state.Absent.Has(replica):
-		case b == except.add || broker.active():
-			change.acceptable = change.acceptable.With(replica)
+		case broker.hasEmptyDirectory || state.Absent.Has(replica):
+		case b == overrides.brokerToAdd || broker.isActive():
+			change.acceptableLeaders = change.acceptableLeaders.With(replica)
 		}
 	}
 	return change
 }
 
-// adjust takes a broker out of p, or gives p the chance that a broker brings
-// (generateLeaderAndIsrUpdates). The topic's unclean setting counts at once.
-func (c *Controller) adjust(p kafka.PartitionID, except exclusion, out []kafka.Change) []kafka.Change {
+// updateLeaderAndISR recomputes the leader and ISR of p when a broker is removed or becomes
+// available (generateLeaderAndIsrUpdates). It honours the topic's unclean election setting
+// immediately.
+func (c *Controller) updateLeaderAndISR(p kafka.PartitionID, overrides brokerOverrides, out []kafka.Change) []kafka.Change {
 	mode := electOnline
 	if c.settings[p].uncleanElection {
 		mode = electUnclean
 	}
-	change := c.proposal(p, mode, except)
-	return c.update(p, &change, out)
+	change := c.newPartitionChange(p, mode, overrides)
+	return c.updatePartition(p, &change, out)
 }
 
-// leaveISRs adjusts each partition that has b in its ISR.
-func (c *Controller) leaveISRs(b kafka.BrokerID, except exclusion, out []kafka.Change) []kafka.Change {
-	for _, replica := range c.hosted[b-1] {
+// removeFromISRs updates every partition that has b in its ISR.
+func (c *Controller) removeFromISRs(b kafka.BrokerID, overrides brokerOverrides, out []kafka.Change) []kafka.Change {
+	for _, replica := range c.hostedReplicas[b-1] {
 		if c.partitions[replica.partition].ISR.Has(replica.index) {
-			out = c.adjust(replica.partition, except, out)
+			out = c.updateLeaderAndISR(replica.partition, overrides, out)
 		}
 	}
 	return out
 }
 
-// leaveELRs adjusts each partition that has b in its ELR.
-func (c *Controller) leaveELRs(b kafka.BrokerID, except exclusion, out []kafka.Change) []kafka.Change {
-	for _, replica := range c.hosted[b-1] {
+// removeFromELRs updates every partition that has b in its ELR.
+func (c *Controller) removeFromELRs(b kafka.BrokerID, overrides brokerOverrides, out []kafka.Change) []kafka.Change {
+	for _, replica := range c.hostedReplicas[b-1] {
 		if c.partitions[replica.partition].ELR.Has(replica.index) {
-			out = c.adjust(replica.partition, except, out)
+			out = c.updateLeaderAndISR(replica.partition, overrides, out)
 		}
 	}
 	return out

@@ -14,10 +14,10 @@ func testConfig(elr bool) Config {
 	return Config{SessionTimeout: 9 * time.Second, ELR: elr, Version: scenario.V43}
 }
 
-// BrokerHeartbeatManagerTest.testCalculateNextBrokerState. Brokers 1 to 6 stand
-// for Kafka's 0 to 5: 1 and 5 are fenced, the active ones have reported 98 (2) and
-// 100 (3 and 4), 6 shuts down since offset 99.
-func TestNextControlStateAsInKafka(t *testing.T) {
+// This test ports BrokerHeartbeatManagerTest.testCalculateNextBrokerState, with brokers 1 to 6 for
+// Kafka's 0 to 5. Brokers 1 and 5 are fenced, broker 2 has reported offset 98, brokers 3 and 4
+// offset 100, and broker 6 began its controlled shutdown at offset 99.
+func TestNextControlStateMatchesKafka(t *testing.T) {
 	c := New(testConfig(false), 6, []PartitionInfo{{Replicas: []kafka.BrokerID{3}, MinInsyncReplicas: 1}})
 	for i, metadata := range []int64{100, 98, 100, 100, 100, 99} {
 		c.brokers[i].MetadataOffset = metadata
@@ -44,24 +44,24 @@ func TestNextControlStateAsInKafka(t *testing.T) {
 		{6, 0, HeartbeatRequest{WantShutdown: true}, stateControlledShutdown},
 	} {
 		broker := c.broker(step.broker)
-		broker.leads = step.leads
+		broker.leaderCount = step.leads
 		if got := c.nextControlState(broker.controlState(), broker, step.request); got != step.want {
 			t.Errorf("broker %d leading %d, %+v: state %d, want %d", step.broker, step.leads, step.request, got, step.want)
 		}
 	}
-	c.brokers[1].Fenced = true // the slowest: the lowest active offset is 100 now
+	c.brokers[1].Fenced = true // fence the slowest broker, so the lowest active offset becomes 100
 	leaving := c.broker(6)
 	for leads, want := range []controlState{stateShutdownNow, stateControlledShutdown} {
-		leaving.leads = int32(leads)
+		leaving.leaderCount = int32(leads)
 		if got := c.nextControlState(leaving.controlState(), leaving, HeartbeatRequest{WantShutdown: true}); got != want {
 			t.Errorf("leading %d: state %d, want %d", leads, got, want)
 		}
 	}
 }
 
-// A broker dies at any moment between two of its heartbeats, at any moment between
-// two checks: it is fenced 7.0 to 10.1 s later, 9 − U(0, 2) + U(0, 1.125) s.
-func TestFencingWindow(t *testing.T) {
+// A broker that dies at a uniformly random point of the heartbeat and stale-check cycles is fenced
+// 7.0 to 10.1 s later: 9 − U(0, 2) + U(0, 1.125) s.
+func TestDeadBrokerIsFencedWithinExpectedWindow(t *testing.T) {
 	const steps = 40
 	heartbeat, check := 2*time.Second, StaleCheckPeriod(9*time.Second)
 	if check != 1125*time.Millisecond {
@@ -70,7 +70,7 @@ func TestFencingWindow(t *testing.T) {
 	shortest, longest, sum := time.Hour, time.Duration(0), time.Duration(0)
 	for i := range steps {
 		for j := range steps {
-			age := heartbeat * time.Duration(i) / steps // of the last heartbeat at the death
+			age := heartbeat * time.Duration(i) / steps // age of the last heartbeat when the broker dies
 			died := sim.Time(0).Add(age)
 			c := New(testConfig(false), 2, []PartitionInfo{{Replicas: []kafka.BrokerID{1, 2}, MinInsyncReplicas: 1}})
 			at := sim.Time(0).Add(check * time.Duration(j) / steps)
@@ -88,7 +88,8 @@ func TestFencingWindow(t *testing.T) {
 	if shortest < 7*time.Second || longest > 10125*time.Millisecond {
 		t.Errorf("fenced %s to %s after the death", shortest, longest)
 	}
-	// The phases are sampled on a grid, half a step of which is 39 ms in all.
+	// The phases are sampled on a grid, which shifts the mean by up to 39 ms (half a step of each
+	// phase).
 	if mean := sum / (steps * steps); mean < 8520*time.Millisecond || mean > 8605*time.Millisecond {
 		t.Errorf("fenced %s after the death in the mean, expected 8.56 s", mean)
 	}
@@ -122,8 +123,8 @@ func TestElectionTasksAreBounded(t *testing.T) {
 			t.Errorf("run %d: %d elections, again %t", run, len(out), again)
 		}
 	}
-	// Broker 2 leaves the ISRs, then 1 dies: half of the topics elect 2 at once,
-	// the other half only when they are allowed to.
+	// Remove broker 2 from the ISRs, then fence broker 1. Half of the partitions elect broker 2
+	// immediately, and the other half only once unclean elections are enabled.
 	for p := range partitions {
 		state := c.Partition(kafka.PartitionID(p))
 		c.AlterPartition(AlterRequest{
@@ -141,20 +142,19 @@ func TestElectionTasksAreBounded(t *testing.T) {
 	}
 }
 
-// swarm drives a controller with random inputs and checks after each what must
-// always hold.
-type swarm struct {
-	t       *testing.T
-	random  *rand.Rand
-	c       *Controller
-	elr     bool
-	now     sim.Time
-	leaders []map[kafka.LeaderEpoch]kafka.ReplicaIndex // who led a partition in an epoch
-	shadow  []kafka.PartitionState                     // as the changes say
-	fenced  []bool                                     // as the changes say
+// controllerFuzzer drives a controller with random inputs and checks the invariants after each one.
+type controllerFuzzer struct {
+	t                  *testing.T
+	random             *rand.Rand
+	c                  *Controller
+	elrEnabled         bool
+	now                sim.Time
+	leaderByEpoch      []map[kafka.LeaderEpoch]kafka.ReplicaIndex // per partition, the leader seen in each leader epoch
+	replayedPartitions []kafka.PartitionState                     // partition states rebuilt from the change records
+	fenced             []bool                                     // fencing states rebuilt from the change records
 }
 
-func (s *swarm) step() {
+func (s *controllerFuzzer) step() {
 	s.t.Helper()
 	s.now = s.now.Add(time.Duration(s.random.IntN(3000)) * time.Millisecond)
 	b := kafka.BrokerID(1 + s.random.IntN(len(s.c.brokers)))
@@ -170,17 +170,17 @@ func (s *swarm) step() {
 		_, out = s.c.Heartbeat(s.now, HeartbeatRequest{
 			Broker: b, Epoch: epoch, MetadataOffset: s.c.MetadataOffset() - int64(s.random.IntN(4)),
 			WantFence: s.random.IntN(8) == 0,
-			// A broker that has begun to shut down never changes its mind.
+			// A broker never cancels a controlled shutdown.
 			WantShutdown: s.c.Broker(b).InControlledShutdown || s.random.IntN(8) == 0,
 		}, nil)
 	case 4:
 		_, out = s.c.FenceStale(s.now, nil)
 	case 5:
 		_, out = s.c.Register(s.now, RegisterRequest{
-			Broker: b, Incarnation: int32(s.c.MetadataOffset()), Clean: s.random.IntN(2) == 0, PreviousEpoch: s.c.Broker(b).Epoch, EmptyDirectory: s.random.IntN(4) == 0,
+			Broker: b, Incarnation: int32(s.c.MetadataOffset()), CleanShutdown: s.random.IntN(2) == 0, PreviousEpoch: s.c.Broker(b).Epoch, EmptyDirectory: s.random.IntN(4) == 0,
 		}, nil)
 	case 6, 7, 8:
-		out = s.alter()
+		out = s.alterPartition()
 	case 9:
 		_, out = s.c.ElectPreferred(nil)
 	case 10:
@@ -193,8 +193,8 @@ func (s *swarm) step() {
 		if s.random.IntN(4) == 0 {
 			s.c.Activate(s.now)
 		} else if s.random.IntN(4) == 0 {
-			records = false // one ClearElrRecord stands for all its changes
-			first := kafka.PartitionID(s.random.IntN(len(s.shadow)))
+			records = false // one ClearElrRecord produces several changes
+			first := kafka.PartitionID(s.random.IntN(len(s.replayedPartitions)))
 			out = s.c.SetTopicConfig(PartitionRange{first, first + 1}, TopicConfig{1 + s.random.IntN(4), s.random.IntN(2) == 0}, nil)
 		}
 	}
@@ -202,12 +202,12 @@ func (s *swarm) step() {
 		s.t.Fatalf("%d changes moved the metadata offset by %d", len(out), s.c.MetadataOffset()-before)
 	}
 	s.replay(out)
-	s.check()
+	s.checkInvariants()
 }
 
-// alter sends what a leader could send: a random ISR with itself in it.
-func (s *swarm) alter() []kafka.Change {
-	p := kafka.PartitionID(s.random.IntN(len(s.shadow)))
+// alterPartition sends a plausible leader request: a random ISR that contains the leader.
+func (s *controllerFuzzer) alterPartition() []kafka.Change {
+	p := kafka.PartitionID(s.random.IntN(len(s.replayedPartitions)))
 	state, replicas := s.c.Partition(p), s.c.Assignment(p)
 	if state.Leader == kafka.NoReplica {
 		return nil
@@ -224,13 +224,13 @@ func (s *swarm) alter() []kafka.Change {
 	return out
 }
 
-// replay applies the changes as a broker does, and checks each against what was.
-func (s *swarm) replay(out []kafka.Change) {
+// replay applies the changes as a broker would, and checks each one against the previous state.
+func (s *controllerFuzzer) replay(out []kafka.Change) {
 	s.t.Helper()
 	for _, change := range out {
 		switch change.Kind {
 		case kafka.PartitionChanged:
-			old, next := s.shadow[change.Partition], change.State
+			old, next := s.replayedPartitions[change.Partition], change.State
 			if next.PartitionEpoch != old.PartitionEpoch+1 {
 				s.t.Fatalf("partition epoch %d after %d", next.PartitionEpoch, old.PartitionEpoch)
 			}
@@ -244,7 +244,7 @@ func (s *swarm) replay(out []kafka.Change) {
 			if unclean == (old.ISR|old.ELR).Has(next.Leader) && change.Election != kafka.NoElection {
 				s.t.Fatalf("election %d from %+v to %+v", change.Election, old, next)
 			}
-			s.shadow[change.Partition] = next
+			s.replayedPartitions[change.Partition] = next
 		case kafka.BrokerRegistered, kafka.BrokerFenced:
 			s.fenced[change.Broker-1] = true
 		case kafka.BrokerUnfenced:
@@ -254,19 +254,19 @@ func (s *swarm) replay(out []kafka.Change) {
 	}
 }
 
-func (s *swarm) check() {
+func (s *controllerFuzzer) checkInvariants() {
 	s.t.Helper()
 	leads := make([]int32, len(s.c.brokers))
-	for i := range s.shadow {
+	for i := range s.replayedPartitions {
 		p := kafka.PartitionID(i)
 		state, replicas := s.c.Partition(p), s.c.Assignment(p)
-		if state != s.shadow[i] {
-			s.t.Fatalf("partition %d is %+v, its changes say %+v", p, state, s.shadow[i])
+		if state != s.replayedPartitions[i] {
+			s.t.Fatalf("partition %d is %+v, its changes say %+v", p, state, s.replayedPartitions[i])
 		}
 		if (state.ISR|state.ELR)&^kafka.AllReplicas(len(replicas)) != 0 || state.ISR&state.ELR != 0 {
 			s.t.Fatalf("ISR and ELR of %+v", state)
 		}
-		if !s.elr && (state.ELR != 0 || state.LastKnownLeader != kafka.NoReplica || state.ISR == 0) {
+		if !s.elrEnabled && (state.ELR != 0 || state.LastKnownLeader != kafka.NoReplica || state.ISR == 0) {
 			s.t.Fatalf("without the ELR feature: %+v", state)
 		}
 		if s.c.leaderless[i>>6]>>(i&63)&1 != 0 != (state.Leader == kafka.NoReplica) ||
@@ -278,33 +278,33 @@ func (s *swarm) check() {
 		}
 		leader := s.c.broker(replicas[state.Leader])
 		leads[replicas[state.Leader]-1]++
-		if !state.ISR.Has(state.Leader) || !leader.active() || state.LastKnownLeader != kafka.NoReplica {
+		if !state.ISR.Has(state.Leader) || !leader.isActive() || state.LastKnownLeader != kafka.NoReplica {
 			s.t.Fatalf("leader of %+v is %+v", state, *leader)
 		}
-		if before, known := s.leaders[i][state.LeaderEpoch]; known && before != state.Leader {
+		if before, known := s.leaderByEpoch[i][state.LeaderEpoch]; known && before != state.Leader {
 			s.t.Fatalf("%d and %d lead partition %d in epoch %d", before, state.Leader, p, state.LeaderEpoch)
 		}
-		s.leaders[i][state.LeaderEpoch] = state.Leader
+		s.leaderByEpoch[i][state.LeaderEpoch] = state.Leader
 		for r, b := range replicas {
-			if state.ISR.Has(kafka.ReplicaIndex(r)) && !s.c.broker(b).active() {
+			if state.ISR.Has(kafka.ReplicaIndex(r)) && !s.c.broker(b).isActive() {
 				s.t.Fatalf("broker %d is in the ISR of %+v", b, state)
 			}
 		}
 	}
 	for i := range s.c.brokers {
-		if leads[i] != s.c.brokers[i].leads || s.c.brokers[i].Fenced != s.fenced[i] {
+		if leads[i] != s.c.brokers[i].leaderCount || s.c.brokers[i].Fenced != s.fenced[i] {
 			s.t.Fatalf("broker %d leads %d: %+v", i+1, leads[i], s.c.brokers[i])
 		}
 	}
 }
 
-// Whatever happens: at most one leader an epoch, the leader is alive and in the
-// ISR, the ISR holds only live replicas while there is a leader, epochs move by
-// one, ISR and ELR are disjoint, without the feature there is no ELR and no empty
-// ISR, and the changes tell all.
+// These invariants hold for any input: each epoch has at most one leader; the leader is alive and
+// in the ISR; the ISR holds only live replicas while there is a leader; epochs advance by one; ISR
+// and ELR are disjoint; with ELR disabled the ELR is empty and the ISR is not; and replaying the
+// change records reproduces the full state.
 func TestControllerInvariants(t *testing.T) {
 	for seed := range uint64(60) {
-		s := &swarm{t: t, random: rand.New(rand.NewPCG(seed, 1)), elr: seed%2 == 0}
+		s := &controllerFuzzer{t: t, random: rand.New(rand.NewPCG(seed, 1)), elrEnabled: seed%2 == 0}
 		brokers := 3 + s.random.IntN(3)
 		partitions := make([]PartitionInfo, 1+s.random.IntN(70))
 		for i := range partitions {
@@ -313,10 +313,10 @@ func TestControllerInvariants(t *testing.T) {
 			}
 			partitions[i].MinInsyncReplicas = 1 + s.random.IntN(3)
 			partitions[i].UncleanElection = s.random.IntN(3) == 0
-			s.leaders = append(s.leaders, map[kafka.LeaderEpoch]kafka.ReplicaIndex{})
+			s.leaderByEpoch = append(s.leaderByEpoch, map[kafka.LeaderEpoch]kafka.ReplicaIndex{})
 		}
-		s.c = New(testConfig(s.elr), brokers, partitions)
-		s.shadow = append(s.shadow, s.c.partitions...)
+		s.c = New(testConfig(s.elrEnabled), brokers, partitions)
+		s.replayedPartitions = append(s.replayedPartitions, s.c.partitions...)
 		s.fenced = make([]bool, brokers)
 		for range 500 {
 			s.step()
@@ -324,7 +324,7 @@ func TestControllerInvariants(t *testing.T) {
 	}
 }
 
-// In steady state nothing is allocated but what the caller owns.
+// In steady state the controller allocates nothing, given an output slice with enough capacity.
 func TestControllerAllocations(t *testing.T) {
 	c := New(testConfig(true), 3, []PartitionInfo{{Replicas: []kafka.BrokerID{1, 2, 3}, MinInsyncReplicas: 2}})
 	out := make([]kafka.Change, 0, 16)

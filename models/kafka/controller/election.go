@@ -4,40 +4,40 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// electionMode is what an election may do to keep a partition online
-// (PartitionChangeBuilder.Election).
+// electionMode determines which replicas an election may choose (PartitionChangeBuilder.Election).
 type electionMode uint8
 
 const (
-	electOnline    electionMode = iota // an eligible replica, keep the leader if it is one
-	electPreferred                     // as online, but the first of the assignment before the present leader
-	electUnclean                       // as online, then any live replica
+	electOnline    electionMode = iota // keep the current leader if eligible, else elect another eligible replica
+	electPreferred                     // like electOnline, but try the preferred replica first
+	electUnclean                       // like electOnline, but fall back to any live replica
 )
 
-// A partitionChange is one proposed change of a partition, with what the
-// controller knows at that moment. Its apply is Kafka's
-// metadata/.../controller/PartitionChangeBuilder.build but for the end of a reassignment.
+// A partitionChange is a proposed change to a partition, together with the controller state needed
+// to evaluate it. Its apply method corresponds to
+// metadata/.../controller/PartitionChangeBuilder.build, except that it does not complete
+// reassignments.
 type partitionChange struct {
-	acceptable      kafka.ReplicaSet     // may lead: unfenced, not shutting down, log directory online
-	targetISR       kafka.ReplicaSet     // the ISR asked for
-	uncleanShutdown kafka.ReplicaSet     // registered without proof of a clean shutdown: no longer eligible
-	recovering      bool                 // the leader recovery state asked for
-	minISR          int                  // effective min ISR, at least 1
-	order           []kafka.ReplicaIndex // of the replicas that stay, since a reassignment; nil: by their indexes
-	mode            electionMode
-	elr             bool // feature eligible.leader.replicas.version = 1
-	deadLastKnown   bool // Kafka 4.0: the last known leader is not asked whether it lives
+	acceptableLeaders        kafka.ReplicaSet     // replicas that are unfenced, not shutting down and have an online log directory
+	targetISR                kafka.ReplicaSet     // the requested ISR
+	uncleanShutdown          kafka.ReplicaSet     // replicas that registered without proof of a clean shutdown and are no longer eligible
+	recovering               bool                 // the requested leader recovery state
+	minISR                   int                  // effective min ISR, at least 1
+	replicaOrder             []kafka.ReplicaIndex // order of the target replicas after a reassignment; nil means index order
+	mode                     electionMode
+	elrEnabled               bool // feature eligible.leader.replicas.version = 1
+	allowDeadLastKnownLeader bool // Kafka 4.0 elects the last known leader even if it is down
 }
 
-// apply returns the state after the change and how its leader was chosen if
-// that is another one. Any difference raises the partition epoch by one, a new
-// leader or the loss of one raises the leader epoch by one. An ISR shrink alone
-// leaves the leader epoch as it is: metadata.version is at least 3.6 in every
-// fresh 4.x cluster (triggerLeaderEpochBumpForIsrShrinkIfNeeded).
+// apply returns the partition state after the change and, if the leader changed, the kind of
+// election. Any difference increments the partition epoch; a new leader or the loss of the leader
+// also increments the leader epoch. An ISR shrink alone does not bump the leader epoch, because
+// metadata.version is at least 3.6 in every fresh 4.x cluster
+// (triggerLeaderEpochBumpForIsrShrinkIfNeeded).
 func (change *partitionChange) apply(old kafka.PartitionState) (kafka.PartitionState, kafka.ElectionKind) {
 	next := old
-	isr, elr := change.targetISR, change.eligible(old)
-	leader, kind := change.elect(old, isr, elr)
+	isr, elr := change.targetISR, change.targetELR(old)
+	leader, kind := change.electLeader(old, isr, elr)
 	if leader == old.Leader {
 		kind = kafka.NoElection
 	}
@@ -54,11 +54,11 @@ func (change *partitionChange) apply(old kafka.PartitionState) (kafka.PartitionS
 		isr = kafka.ReplicaSet(0).With(leader)
 		next.Recovering = true
 	}
-	if unclean || !change.elr {
+	if unclean || !change.elrEnabled {
 		elr = 0
 	}
 	next.ELR = elr
-	if isr != 0 || change.elr { // without the feature the last member stays
+	if isr != 0 || change.elrEnabled { // without ELR, the last member stays in the ISR
 		next.ISR = isr
 	}
 	next.LastKnownLeader = change.lastKnownLeader(old, leader)
@@ -72,13 +72,13 @@ func (change *partitionChange) apply(old kafka.PartitionState) (kafka.PartitionS
 	return next, kind
 }
 
-// eligible is the ELR that goes with the asked ISR, before the election: none
-// while the ISR holds min ISR members, else whoever was in ISR or ELR, left the
-// ISR and did not shut down uncleanly (maybePopulateTargetElr). That is safe
-// because the high watermark stands still below min ISR.
-func (change *partitionChange) eligible(old kafka.PartitionState) kafka.ReplicaSet {
+// targetELR returns the ELR for the requested ISR, before the election. It is empty while the ISR
+// has at least min ISR members. Otherwise it holds the previous ISR and ELR members that are not in
+// the requested ISR and did not shut down uncleanly (maybePopulateTargetElr). Electing them is safe
+// because the high watermark does not advance below min ISR.
+func (change *partitionChange) targetELR(old kafka.PartitionState) kafka.ReplicaSet {
 	switch {
-	case !change.elr:
+	case !change.elrEnabled:
 		return old.ELR
 	case change.targetISR.Len() >= change.minISR:
 		return 0
@@ -87,57 +87,59 @@ func (change *partitionChange) eligible(old kafka.PartitionState) kafka.ReplicaS
 	}
 }
 
-// elect chooses the leader: the preferred replica if that is asked, the present
-// leader, the first of the ISR in assignment order (of the ELR where the ISR is
-// empty), the last known leader, then with electUnclean the first live replica
-// (electLeader). It never looks at log ends.
-func (change *partitionChange) elect(old kafka.PartitionState, isr, elr kafka.ReplicaSet) (kafka.ReplicaIndex, kafka.ElectionKind) {
+// electLeader chooses the leader, trying in order: the preferred replica (with electPreferred), the
+// current leader, the first ISR member in assignment order (or ELR member if the ISR is empty), the
+// last known leader, and the first live replica (with electUnclean). Like Kafka's electLeader, it
+// never compares log end offsets.
+func (change *partitionChange) electLeader(old kafka.PartitionState, isr, elr kafka.ReplicaSet) (kafka.ReplicaIndex, kafka.ElectionKind) {
 	candidates := isr
 	if isr == 0 {
 		candidates = elr
 	}
-	candidates &= change.acceptable
-	preferred := change.first(kafka.AllReplicas(kafka.MaxReplicas))
+	candidates &= change.acceptableLeaders
+	preferred := change.firstInOrder(kafka.AllReplicas(kafka.MaxReplicas))
 	switch {
 	case change.mode == electPreferred && candidates.Has(preferred):
 		return preferred, kafka.PreferredElection
 	case candidates.Has(old.Leader):
 		return old.Leader, kafka.NoElection
 	case candidates != 0:
-		return change.first(candidates), kafka.CleanElection
+		return change.firstInOrder(candidates), kafka.CleanElection
 	case change.canElectLastKnownLeader(old, isr, elr):
 		return old.LastKnownLeader, kafka.LastKnownLeaderElection
-	case change.mode == electUnclean && change.acceptable != 0:
-		return change.first(change.acceptable), kafka.UncleanElection
+	case change.mode == electUnclean && change.acceptableLeaders != 0:
+		return change.firstInOrder(change.acceptableLeaders), kafka.UncleanElection
 	default:
 		return kafka.NoReplica, kafka.NoElection
 	}
 }
 
-// first is the first of some replicas in the order of the assignment, in which those that are to go come last.
-func (change *partitionChange) first(of kafka.ReplicaSet) kafka.ReplicaIndex {
-	for _, i := range change.order {
-		if of.Has(i) {
+// firstInOrder returns the first of the given replicas in assignment order. Replicas that a
+// reassignment is removing come last.
+func (change *partitionChange) firstInOrder(replicas kafka.ReplicaSet) kafka.ReplicaIndex {
+	for _, i := range change.replicaOrder {
+		if replicas.Has(i) {
 			return i
 		}
 	}
-	return of.First()
+	return replicas.First()
 }
 
-// canElectLastKnownLeader allows the "balanced recovery" of the ELR feature:
-// with ISR and ELR both empty the last known leader is elected, uncleanly and
-// whatever unclean.leader.election.enable says. Kafka 4.0 tests whether it lives
-// but does not act on the answer (KAFKA-19522, fixed in 4.1).
+// canElectLastKnownLeader implements the "balanced recovery" of the ELR feature: if both ISR and
+// ELR are empty, the last known leader is elected uncleanly, regardless of
+// unclean.leader.election.enable. Kafka 4.0 checks whether that broker is alive but ignores the
+// result (KAFKA-19522, fixed in 4.1).
 func (change *partitionChange) canElectLastKnownLeader(old kafka.PartitionState, isr, elr kafka.ReplicaSet) bool {
-	return change.elr && isr == 0 && elr == 0 && old.LastKnownLeader != kafka.NoReplica &&
-		(change.deadLastKnown || change.acceptable.Has(old.LastKnownLeader))
+	return change.elrEnabled && isr == 0 && elr == 0 && old.LastKnownLeader != kafka.NoReplica &&
+		(change.allowDeadLastKnownLeader || change.acceptableLeaders.Has(old.LastKnownLeader))
 }
 
-// lastKnownLeader is stored when a partition first becomes leaderless and
-// forgotten when it has a leader again (maybeUpdateLastKnownLeader).
+// lastKnownLeader returns the last known leader after the change. It is set when a partition first
+// becomes leaderless and cleared when the partition has a leader again
+// (maybeUpdateLastKnownLeader).
 func (change *partitionChange) lastKnownLeader(old kafka.PartitionState, leader kafka.ReplicaIndex) kafka.ReplicaIndex {
 	switch {
-	case !change.elr || leader == old.Leader:
+	case !change.elrEnabled || leader == old.Leader:
 		return old.LastKnownLeader
 	case leader != kafka.NoReplica:
 		return kafka.NoReplica

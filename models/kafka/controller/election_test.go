@@ -6,17 +6,16 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// These cases are Kafka's own (metadata/src/test/.../PartitionChangeBuilderTest.java,
-// named in each), with replica indexes for broker ids. Cases with reassignments
-// are left out, as are those that switch the last known leader off, which no
-// cluster can.
-func TestPartitionChangeAsInKafka(t *testing.T) {
+// These cases are ported from Kafka (metadata/src/test/.../PartitionChangeBuilderTest.java) and
+// keep its test names, with replica indexes in place of broker ids. Cases with reassignments are
+// omitted, as are those that disable the last known leader, which a real cluster cannot do.
+func TestPartitionChangeMatchesKafka(t *testing.T) {
 	// FOO has replicas 2 1 3, leader 1, and broker 3 is dead.
 	foo := kafka.PartitionState{Leader: 1, LastKnownLeader: kafka.NoReplica, ISR: 0b111, LeaderEpoch: 100, PartitionEpoch: 200}
-	fooChange := partitionChange{acceptable: 0b011, targetISR: 0b111, minISR: 2}
+	fooChange := partitionChange{acceptableLeaders: 0b011, targetISR: 0b111, minISR: 2}
 	// BAZ has replicas 2 1 3, ISR 1 3, leader 3, and all live.
 	baz := kafka.PartitionState{Leader: 2, LastKnownLeader: kafka.NoReplica, ISR: 0b110, LeaderEpoch: 100, PartitionEpoch: 200}
-	bazChange := partitionChange{acceptable: 0b111, targetISR: 0b110, minISR: 2}
+	bazChange := partitionChange{acceptableLeaders: 0b111, targetISR: 0b110, minISR: 2}
 	offline := kafka.PartitionState{Leader: kafka.NoReplica, LastKnownLeader: kafka.NoReplica, ISR: 0b100, LeaderEpoch: 100, PartitionEpoch: 200}
 	offlineELR := kafka.PartitionState{Leader: kafka.NoReplica, LastKnownLeader: 0, ELR: 0b100, LeaderEpoch: 100, PartitionEpoch: 200}
 	four := kafka.PartitionState{Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b1111, LeaderEpoch: 100, PartitionEpoch: 200}
@@ -72,74 +71,74 @@ func TestPartitionChangeAsInKafka(t *testing.T) {
 		},
 		"testUncleanLeaderElection, offline": {
 			offline,
-			partitionChange{acceptable: 0b010, targetISR: 0b100, minISR: 2, mode: electUnclean},
+			partitionChange{acceptableLeaders: 0b010, targetISR: 0b100, minISR: 2, mode: electUnclean},
 			expected{kafka.PartitionState{
 				Leader: 1, LastKnownLeader: kafka.NoReplica, ISR: 0b010, Recovering: true, LeaderEpoch: 101, PartitionEpoch: 201,
 			}, kafka.UncleanElection},
 		},
 		"testUncleanLeaderElection, offline with ELR": {
 			offlineELR,
-			partitionChange{acceptable: 0b010, minISR: 2, mode: electUnclean, elr: true},
+			partitionChange{acceptableLeaders: 0b010, minISR: 2, mode: electUnclean, elrEnabled: true},
 			expected{kafka.PartitionState{
 				Leader: 1, LastKnownLeader: kafka.NoReplica, ISR: 0b010, Recovering: true, LeaderEpoch: 101, PartitionEpoch: 201,
 			}, kafka.UncleanElection},
 		},
 		"testEligibleLeaderReplicas_IsrShrinkBelowMinISR": {
 			four,
-			partitionChange{acceptable: 0b1011, targetISR: 0b0011, minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{acceptableLeaders: 0b1011, targetISR: 0b0011, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{after(four, func(s *kafka.PartitionState) { s.ISR, s.ELR = 0b0011, 0b1100 }), kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_IsrExpandAboveMinISR": {
 			after(four, func(s *kafka.PartitionState) { s.ISR, s.ELR = 0b0011, 0b0100 }),
-			partitionChange{acceptable: 0b1011, targetISR: 0b0111, minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{acceptableLeaders: 0b1011, targetISR: 0b0111, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{after(four, func(s *kafka.PartitionState) { s.ISR, s.PartitionEpoch = 0b0111, 202 }), kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_lastKnownElrShouldBePopulatedWhenNoLeader": {
 			kafka.PartitionState{Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b001, ELR: 0b010, LeaderEpoch: 100, PartitionEpoch: 200},
-			partitionChange{targetISR: 0b001, minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{targetISR: 0b001, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{kafka.PartitionState{
 				Leader: kafka.NoReplica, LastKnownLeader: 0, ISR: 0b001, ELR: 0b010, LeaderEpoch: 101, PartitionEpoch: 201,
 			}, kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_ElrCanBeElected": {
 			kafka.PartitionState{Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b0001, ELR: 0b0100, LeaderEpoch: 100, PartitionEpoch: 200},
-			partitionChange{acceptable: 0b1110, minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{acceptableLeaders: 0b1110, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{kafka.PartitionState{
 				Leader: 2, LastKnownLeader: kafka.NoReplica, ISR: 0b0100, ELR: 0b0001, LeaderEpoch: 101, PartitionEpoch: 201,
 			}, kafka.CleanElection},
 		},
 		"testEligibleLeaderReplicas_IsrCanShrinkToZero": {
 			four,
-			partitionChange{minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{kafka.PartitionState{
 				Leader: kafka.NoReplica, LastKnownLeader: 0, ELR: 0b1111, LeaderEpoch: 101, PartitionEpoch: 201,
 			}, kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_IsrCanShrinkToZero, then an unclean shutdown": {
 			kafka.PartitionState{Leader: kafka.NoReplica, LastKnownLeader: 0, ELR: 0b1111, LeaderEpoch: 101, PartitionEpoch: 201},
-			partitionChange{uncleanShutdown: 0b0010, minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{uncleanShutdown: 0b0010, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{kafka.PartitionState{
 				Leader: kafka.NoReplica, LastKnownLeader: 0, ELR: 0b1101, LeaderEpoch: 101, PartitionEpoch: 202,
 			}, kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_ElectLastKnownLeader": {
 			lastKnown,
-			partitionChange{acceptable: 0b1111, minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{acceptableLeaders: 0b1111, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{kafka.PartitionState{
 				Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b0001, Recovering: true, LeaderEpoch: 101, PartitionEpoch: 201,
 			}, kafka.LastKnownLeaderElection},
 		},
 		"testEligibleLeaderReplicas_ElectLastKnownLeaderShouldFail": {
 			after(lastKnown, func(s *kafka.PartitionState) { s.ELR = 0b0100 }),
-			partitionChange{acceptable: 0b1011, minISR: 3, mode: electPreferred, elr: true},
+			partitionChange{acceptableLeaders: 0b1011, minISR: 3, mode: electPreferred, elrEnabled: true},
 			expected{after(lastKnown, func(s *kafka.PartitionState) { s.ELR = 0b0100 }), kafka.NoElection},
 		},
 		"testEligibleLeaderReplicas_NotEligibleLastKnownLeader, unclean": {
-			lastKnown, partitionChange{minISR: 3, mode: electUnclean, elr: true}, expected{lastKnown, kafka.NoElection},
+			lastKnown, partitionChange{minISR: 3, mode: electUnclean, elrEnabled: true}, expected{lastKnown, kafka.NoElection},
 		},
 		"the same in 4.0": {
 			lastKnown,
-			partitionChange{minISR: 3, mode: electUnclean, elr: true, deadLastKnown: true},
+			partitionChange{minISR: 3, mode: electUnclean, elrEnabled: true, allowDeadLastKnownLeader: true},
 			expected{kafka.PartitionState{
 				Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b0001, Recovering: true, LeaderEpoch: 101, PartitionEpoch: 201,
 			}, kafka.LastKnownLeaderElection},
@@ -154,16 +153,16 @@ func TestPartitionChangeAsInKafka(t *testing.T) {
 	}
 }
 
-// testChangeInLeadershipDoesNotChangeRecoveryState: a leader that has not
-// recovered goes and comes back, and still has not.
-func TestElectionKeepsRecovering(t *testing.T) {
+// This test ports testChangeInLeadershipDoesNotChangeRecoveryState: a recovering leader that goes
+// down and comes back is still recovering.
+func TestElectionPreservesRecoveryState(t *testing.T) {
 	state := kafka.PartitionState{Leader: 0, LastKnownLeader: kafka.NoReplica, ISR: 0b001, Recovering: true, LeaderEpoch: 100, PartitionEpoch: 200}
 	gone := partitionChange{minISR: 2, recovering: true}
 	state, _ = gone.apply(state)
 	if state.Leader != kafka.NoReplica || state.ISR != 0b001 || !state.Recovering {
 		t.Errorf("after the leader has gone: %+v", state)
 	}
-	back := partitionChange{acceptable: 0b111, targetISR: 0b001, minISR: 2, recovering: true}
+	back := partitionChange{acceptableLeaders: 0b111, targetISR: 0b001, minISR: 2, recovering: true}
 	state, kind := back.apply(state)
 	if state.Leader != 0 || state.ISR != 0b001 || !state.Recovering || kind != kafka.CleanElection {
 		t.Errorf("after it is back: %+v, election %d", state, kind)

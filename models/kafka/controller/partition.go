@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// AlterRequest is a leader's request for another ISR of one partition.
+// AlterRequest is a leader's AlterPartition request to change the ISR of one partition.
 type AlterRequest struct {
 	Broker         kafka.BrokerID
 	BrokerEpoch    kafka.BrokerEpoch
@@ -14,32 +14,31 @@ type AlterRequest struct {
 	LeaderEpoch    kafka.LeaderEpoch
 	PartitionEpoch kafka.PartitionEpoch
 	NewISR         kafka.ReplicaSet
-	// MemberEpochs are the broker epochs of the members of NewISR, by replica
-	// index, as the leader knows them; NoBrokerEpoch, or a nil slice, asks for no
-	// check.
+	// MemberEpochs holds the broker epochs of the members of NewISR as known to the leader, by
+	// replica index. NoBrokerEpoch or a nil slice skips the check.
 	MemberEpochs []kafka.BrokerEpoch
-	Recovering   bool // the leader has not yet finished an unclean election
+	Recovering   bool // the leader is still recovering from an unclean election
 }
 
-// AlterError is why a request for another ISR was refused, in Kafka's words.
+// AlterError is the Kafka error code of an AlterPartition response.
 type AlterError uint8
 
-// Outcomes of AlterPartition. A leader waits for newer metadata after the
-// stale-epoch ones, returns to the committed ISR after AlterIneligibleReplica and
-// tries the others again (core/.../cluster/Partition.scala, handleAlterPartitionError).
+// Outcomes of AlterPartition. After a stale-epoch error the leader waits for newer metadata, after
+// AlterIneligibleReplica it reverts to the committed ISR, and after other errors it retries
+// (core/.../cluster/Partition.scala, handleAlterPartitionError).
 const (
 	AlterOK                      AlterError = iota + 1
 	AlterStaleBrokerEpoch                   // STALE_BROKER_EPOCH, for the whole request
 	AlterUnknownTopicOrPartition            // UNKNOWN_TOPIC_OR_PARTITION
-	AlterNotController                      // NOT_CONTROLLER: the leader knows more than this controller
+	AlterNotController                      // NOT_CONTROLLER: the request has newer epochs than this controller
 	AlterFencedLeaderEpoch                  // FENCED_LEADER_EPOCH: an older leader epoch
 	AlterInvalidRequest                     // INVALID_REQUEST: not the leader, or an impossible ISR
 	AlterInvalidUpdateVersion               // INVALID_UPDATE_VERSION: an older partition epoch
 	AlterIneligibleReplica                  // INELIGIBLE_REPLICA: a member is fenced, shutting down or another incarnation
-	AlterNewLeaderElected                   // NEW_LEADER_ELECTED: it was done, and the leader is another one now
+	AlterNewLeaderElected                   // NEW_LEADER_ELECTED: the change was applied and the leader changed
 )
 
-// String is Kafka's name of the error.
+// String returns Kafka's name for the error.
 func (e AlterError) String() string {
 	switch e {
 	case AlterOK:
@@ -65,16 +64,15 @@ func (e AlterError) String() string {
 	}
 }
 
-// AlterResult answers AlterPartition.
+// AlterResult is the response to an AlterRequest.
 type AlterResult struct {
 	Error AlterError
-	State kafka.PartitionState // after the request, valid with AlterOK
+	State kafka.PartitionState // partition state after the request; valid only with AlterOK
 }
 
-// AlterPartition gives a partition the ISR that its leader asks for, if
-// everything the leader assumes is so (ReplicationControlManager.alterPartition).
-// A request that changes nothing is granted without a record. Below min ISR the
-// rules of the ELR apply to whoever leaves.
+// AlterPartition validates a leader's request and sets the requested ISR
+// (ReplicationControlManager.alterPartition). A request that changes nothing succeeds without
+// writing a record. If the ISR drops below min ISR, the ELR rules apply to the removed replicas.
 func (c *Controller) AlterPartition(request AlterRequest, out []kafka.Change) (AlterResult, []kafka.Change) {
 	if err := c.validateAlter(&request); err != AlterOK {
 		return AlterResult{Error: err}, out
@@ -84,19 +82,19 @@ func (c *Controller) AlterPartition(request AlterRequest, out []kafka.Change) (A
 	if c.settings[p].uncleanElection {
 		mode = electUnclean
 	}
-	change := c.proposal(p, mode, nobody())
+	change := c.newPartitionChange(p, mode, noOverrides())
 	change.targetISR = request.NewISR
 	change.recovering = request.Recovering
 	epoch := c.partitions[p].LeaderEpoch
-	out = c.update(p, &change, out)
-	if c.partitions[p].LeaderEpoch != epoch { // a leader that stays ignores an answer of its next epoch alike
+	out = c.updatePartition(p, &change, out)
+	if c.partitions[p].LeaderEpoch != epoch { // a leader that keeps leadership also ignores a response with a newer leader epoch
 		return AlterResult{Error: AlterNewLeaderElected}, out
 	}
 	return AlterResult{Error: AlterOK, State: c.partitions[p]}, out
 }
 
-// validateAlter is checkBrokerEpoch and validateAlterPartitionData, in Kafka's
-// order of tests.
+// validateAlter performs Kafka's checkBrokerEpoch and validateAlterPartitionData checks, in the
+// same order as Kafka.
 func (c *Controller) validateAlter(request *AlterRequest) AlterError {
 	if request.Broker < 1 || int(request.Broker) > len(c.brokers) ||
 		c.broker(request.Broker).Epoch != request.BrokerEpoch {
@@ -121,23 +119,22 @@ func (c *Controller) validateAlter(request *AlterRequest) AlterError {
 		return AlterInvalidRequest
 	case request.Recovering && (isr.Len() > 1 || !state.Recovering):
 		return AlterInvalidRequest
-	case !c.eligibleForISR(request):
+	case !c.isEligibleISR(request):
 		return AlterIneligibleReplica
 	default:
 		return AlterOK
 	}
 }
 
-// eligibleForISR says whether each member of the asked ISR is unfenced, not
-// shutting down, and the incarnation that the leader means
-// (ineligibleReplicasForIsr).
-func (c *Controller) eligibleForISR(request *AlterRequest) bool {
+// isEligibleISR reports whether every member of the requested ISR is unfenced, is not shutting
+// down, and has the broker epoch that the leader expects (ineligibleReplicasForIsr).
+func (c *Controller) isEligibleISR(request *AlterRequest) bool {
 	for i, b := range c.assignments[request.Partition] {
 		if !request.NewISR.Has(kafka.ReplicaIndex(i)) {
 			continue
 		}
 		broker := c.broker(b)
-		if !broker.active() {
+		if !broker.isActive() {
 			return false
 		}
 		if i < len(request.MemberEpochs) {
@@ -149,42 +146,41 @@ func (c *Controller) eligibleForISR(request *AlterRequest) bool {
 	return true
 }
 
-// ElectPreferred gives partitions that are not led by their preferred replica
-// back to it where it is eligible, at most 1000 a call and without a threshold
-// of imbalance (maybeBalancePartitionLeaders). It is the task of
-// auto.leader.rebalance.enable, every ElectionTaskPeriod; true asks for the next
-// run TaskRepeatDelay later.
+// ElectPreferred moves leadership back to the preferred replica wherever that replica is eligible,
+// for at most 1000 partitions per call and without an imbalance threshold
+// (maybeBalancePartitionLeaders). This is the auto.leader.rebalance.enable task, which runs every
+// ElectionTaskPeriod. It returns true if it should run again after TaskRepeatDelay.
 func (c *Controller) ElectPreferred(out []kafka.Change) (bool, []kafka.Change) {
 	before := len(out)
-	for p, some := c.imbalanced.next(0); some; p, some = c.imbalanced.next(p + 1) {
+	for p, ok := c.imbalanced.next(0); ok; p, ok = c.imbalanced.next(p + 1) {
 		if len(out)-before >= maxElectionsPerTask {
 			break
 		}
-		change := c.proposal(p, electPreferred, nobody())
-		out = c.update(p, &change, out)
+		change := c.newPartitionChange(p, electPreferred, noOverrides())
+		out = c.updatePartition(p, &change, out)
 	}
 	return len(out)-before >= maxElectionsPerTask, out
 }
 
-// ElectUnclean elects leaders for leaderless partitions whose topic allows an
-// unclean election, at most 1000 a call (maybeElectUncleanLeaders). It is the
-// task that notices the setting when it is switched on later, every
-// ElectionTaskPeriod; true asks for the next run TaskRepeatDelay later.
+// ElectUnclean elects leaders for leaderless partitions whose topic allows unclean elections, at
+// most 1000 per call (maybeElectUncleanLeaders). The task runs every ElectionTaskPeriod and picks
+// up topics that enabled the setting later. It returns true if it should run again after
+// TaskRepeatDelay.
 func (c *Controller) ElectUnclean(out []kafka.Change) (bool, []kafka.Change) {
 	before := len(out)
-	for p, some := c.leaderless.next(0); some; p, some = c.leaderless.next(p + 1) {
+	for p, ok := c.leaderless.next(0); ok; p, ok = c.leaderless.next(p + 1) {
 		if len(out)-before >= maxElectionsPerTask {
 			break
 		}
 		if c.settings[p].uncleanElection {
-			change := c.proposal(p, electUnclean, nobody())
-			out = c.update(p, &change, out)
+			change := c.newPartitionChange(p, electUnclean, noOverrides())
+			out = c.updatePartition(p, &change, out)
 		}
 	}
 	return len(out)-before >= maxElectionsPerTask, out
 }
 
-// A PartitionRange is a topic's partitions: First to before End.
+// A PartitionRange is the half-open range [First, End) of a topic's partitions.
 type PartitionRange struct {
 	First, End kafka.PartitionID
 }
@@ -195,11 +191,10 @@ type TopicConfig struct {
 	UncleanElection   bool // unclean.leader.election.enable
 }
 
-// SetTopicConfig gives the topic that has these partitions other settings. With
-// ELR another min.insync.replicas clears ELR and last known leader of all its
-// partitions (ConfigurationControlManager.createClearElrRecordsAsNeeded).
-// Allowing unclean elections elects nobody by itself: the next thing that
-// touches a partition does, or ElectUnclean.
+// SetTopicConfig changes the settings of the topic with the given partitions. With ELR, changing
+// min.insync.replicas clears the ELR and last known leader of all its partitions
+// (ConfigurationControlManager.createClearElrRecordsAsNeeded). Enabling unclean elections does not
+// itself trigger one; that takes the next change to the partition, or ElectUnclean.
 func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, out []kafka.Change) []kafka.Change {
 	if topic.First < 0 || topic.First >= topic.End || int(topic.End) > len(c.partitions) || config.MinInsyncReplicas < 1 {
 		panic(fmt.Sprintf("kafka: partitions %d to %d with min.insync.replicas %d", topic.First, topic.End, config.MinInsyncReplicas))
@@ -207,11 +202,11 @@ func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, ou
 	before := c.settings[topic.First]
 	after := partitionSettings{config.MinInsyncReplicas, config.UncleanElection}
 	if after.uncleanElection != before.uncleanElection {
-		c.offset++ // ConfigRecord
+		c.offset++ // account for the ConfigRecord
 	}
 	cleared := after.minInsyncReplicas != before.minInsyncReplicas
 	if cleared && c.config.ELR {
-		c.offset++ // ClearElrRecord, one for the topic
+		c.offset++ // account for the topic's single ClearElrRecord
 	}
 	for p := topic.First; p < topic.End; p++ {
 		c.settings[p] = after
@@ -223,9 +218,9 @@ func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, ou
 		}
 	}
 	if cleared {
-		// Last, as a broker takes over what became of its partitions first and settings
-		// then (BrokerMetadataPublisher.onMetadataUpdate).
-		out = c.record(kafka.Change{Kind: kafka.MinISRChanged, Partition: topic.First, MinISR: after.minInsyncReplicas}, out)
+		// Emit this record last, because a broker applies partition changes before config changes
+		// (BrokerMetadataPublisher.onMetadataUpdate).
+		out = c.appendRecord(kafka.Change{Kind: kafka.MinISRChanged, Partition: topic.First, MinISR: after.minInsyncReplicas}, out)
 	}
 	return out
 }

@@ -7,19 +7,18 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// PlaceReplicas assigns the replicas of a new topic as Kafka does while every
-// broker is unfenced (metadata/.../placement/StripedReplicaPlacer.java). racks
-// holds the rack of broker 1, 2, ...; brokers without one share the rack "". The
-// replicas of a partition are taken from the racks in turn, each partition begins
-// one rack and one broker further on, and after as many partitions as there are
-// brokers racks and brokers are shuffled. That spreads replicas evenly, but leaders
-// only where the number of racks and the brokers of a rack have no common divisor:
-// of three racks of three, three brokers lead the first nine partitions.
+// PlaceReplicas assigns the replicas of a new topic as Kafka does when all brokers are unfenced
+// (metadata/.../placement/StripedReplicaPlacer.java). racks holds the rack of broker 1, 2, ...;
+// brokers without a rack share the rack "". The replicas of a partition are taken from the racks
+// round-robin, and each partition starts one rack and one broker further on. Racks and brokers are
+// reshuffled after as many partitions as there are brokers. This spreads replicas evenly, but it
+// spreads leaders evenly only if the number of racks and the number of brokers per rack are
+// coprime: with three racks of three, three brokers lead the first nine partitions.
 //
-// draw(n) returns a uniform whole number in [0, n). It is asked for the offset in
-// each rack, racks in the order of their names, for the offset among racks, and
-// then for the shuffles. (Kafka walks its racks in the order of a hash map.)
-// It panics if there are more replicas than brokers or none of either.
+// draw(n) must return a uniform integer in [0, n). It is called for the offset within each rack (in
+// rack name order, whereas Kafka uses hash map order), then for the offset among racks, and then
+// for the shuffles. PlaceReplicas panics unless replicationFactor is between 1 and the number of
+// brokers.
 func PlaceReplicas(racks []string, partitions, replicationFactor int, draw func(n int) int) [][]kafka.BrokerID {
 	if replicationFactor < 1 || replicationFactor > len(racks) {
 		panic(fmt.Sprintf("kafka: replication factor %d on %d brokers", replicationFactor, len(racks)))
@@ -32,17 +31,17 @@ func PlaceReplicas(racks []string, partitions, replicationFactor int, draw func(
 	return placement
 }
 
-// rack is the brokers of one rack, taken in turn.
+// rack holds the brokers of one rack, which are assigned round-robin.
 type rack struct {
 	name    string
 	brokers []kafka.BrokerID
-	index   int // brokers taken for the present partition
-	offset  int // of the first broker taken
+	index   int // number of brokers already used for the current partition
+	offset  int // index of the first broker used for the current partition
 	epoch   int // the partition that index and offset belong to
 }
 
-// next is the next broker of the rack for the partition of this epoch, or
-// NoBroker when all have been taken.
+// next returns the rack's next broker for the partition numbered epoch, or NoBroker if all have
+// been used.
 func (r *rack) next(epoch int) kafka.BrokerID {
 	if r.epoch != epoch {
 		r.epoch, r.index = epoch, 0
@@ -56,7 +55,7 @@ func (r *rack) next(epoch int) kafka.BrokerID {
 	return broker
 }
 
-// rackList is the racks, taken in turn.
+// rackList holds all racks, which are used round-robin.
 type rackList struct {
 	racks   []*rack
 	brokers int
@@ -82,7 +81,7 @@ func newRackList(racks []string, draw func(n int) int) *rackList {
 	return list
 }
 
-// place takes the replicas of one partition.
+// place chooses the replicas of one partition.
 func (l *rackList) place(replicationFactor int, draw func(n int) int) []kafka.BrokerID {
 	if l.epoch == l.brokers && l.brokers > 1 {
 		l.shuffle(draw)
@@ -93,7 +92,7 @@ func (l *rackList) place(replicationFactor int, draw func(n int) int) []kafka.Br
 	}
 	first := l.offset
 	leader := l.racks[first].next(l.epoch)
-	for leader == kafka.NoBroker { // after a shuffle, a rack may have had its turn in this epoch's number
+	for leader == kafka.NoBroker { // after a shuffle, a rack may already be exhausted for this epoch number
 		first = (first + 1) % len(l.racks)
 		leader = l.racks[first].next(l.epoch)
 	}
@@ -103,7 +102,7 @@ func (l *rackList) place(replicationFactor int, draw func(n int) int) []kafka.Br
 		broker := kafka.NoBroker
 		for broker == kafka.NoBroker {
 			if at == first {
-				first = -1 // the leader's rack has had its turn
+				first = -1 // skip the leader's rack once, since it already holds a replica
 			} else {
 				broker = l.racks[at].next(l.epoch)
 			}
@@ -116,7 +115,7 @@ func (l *rackList) place(replicationFactor int, draw func(n int) int) []kafka.Br
 	return replicas
 }
 
-// shuffle puts the racks, and the brokers in each, into another order.
+// shuffle randomizes the order of the racks and of the brokers in each rack.
 func (l *rackList) shuffle(draw func(n int) int) {
 	shuffleList(l.racks, draw)
 	byName := slices.Clone(l.racks)
@@ -131,7 +130,7 @@ func (l *rackList) shuffle(draw func(n int) int) {
 	}
 }
 
-// shuffleList is the shuffle of Fisher and Yates, from the end.
+// shuffleList performs a Fisher-Yates shuffle, starting from the end of the list.
 func shuffleList[T any](list []T, draw func(n int) int) {
 	for i := len(list); i > 1; i-- {
 		j := draw(i)

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// scripted answers draws from a list; beyond it, and where a draw is not below
-// n, it fails the test.
-func scripted(t *testing.T, draws ...int) func(int) int {
+// scriptedDraws returns a draw function that yields the given values in order. It fails the test if
+// the values run out or one is not below n.
+func scriptedDraws(t *testing.T, draws ...int) func(int) int {
 	t.Helper()
 	return func(n int) int {
 		t.Helper()
@@ -25,7 +25,7 @@ func scripted(t *testing.T, draws ...int) func(int) int {
 }
 
 func TestPlaceReplicas(t *testing.T) {
-	// Fisher and Yates from the end, turning 1 2 3 4 into 3 4 2 1.
+	// These draws make the Fisher-Yates shuffle turn 1 2 3 4 into 3 4 2 1.
 	shuffle := []int{0, 1, 0}
 	for name, c := range map[string]struct {
 		racks             []string
@@ -33,23 +33,25 @@ func TestPlaceReplicas(t *testing.T) {
 		draws             []int
 		want              [][]kafka.BrokerID
 	}{
-		// The comment of StripedReplicaPlacer, all offsets 0: A0 B0 C0, B1 C1 A1, C2 A2 B2.
+		// This is the example in the StripedReplicaPlacer comment, with all offsets 0: A0 B0 C0, B1
+		// C1 A1, C2 A2 B2.
 		"three racks of three": {
 			[]string{"a", "a", "a", "b", "b", "b", "c", "c", "c"},
 			3,
 			[]int{0, 0, 0, 0},
 			[][]kafka.BrokerID{{1, 4, 7}, {5, 8, 2}, {9, 3, 6}},
 		},
-		// StripedReplicaPlacerTest.testSuccessfulPlacement, with its draws found
-		// backwards: offset 2, then the shuffle to brokers 3 4 2 1.
+		// This case ports StripedReplicaPlacerTest.testSuccessfulPlacement. The draws are inferred
+		// from its result: offset 2, then a shuffle to brokers 3 4 2 1.
 		"no racks": {
 			[]string{"", "", "", ""},
 			3,
 			append([]int{2, 0}, shuffle...),
 			[][]kafka.BrokerID{{3, 4, 1}, {4, 1, 2}, {1, 2, 3}, {2, 3, 4}, {2, 1, 3}},
 		},
-		// After StripedReplicaPlacerTest.testRackListWithMultipleRacks, all unfenced:
-		// more replicas than racks begin again with the leader's rack.
+		// This case is based on StripedReplicaPlacerTest.testRackListWithMultipleRacks, with all
+		// brokers unfenced. With more replicas than racks, placement wraps around to the leader's
+		// rack.
 		"more replicas than racks": {
 			[]string{"1", "1", "2", "3", "3"},
 			4,
@@ -62,8 +64,8 @@ func TestPlaceReplicas(t *testing.T) {
 			[]int{0, 0, 0, 1},
 			[][]kafka.BrokerID{{3}, {1}, {2}},
 		},
-		// The shuffle leaves rack a first, whose only broker was taken in epoch 0
-		// before; epochs count from 0 again, so the next rack leads.
+		// The shuffle leaves rack a first, and its only broker was already used in epoch 0. Epochs
+		// restart at 0 after a shuffle, so the next rack provides the leader.
 		"a rack that has had its turn": {
 			[]string{"a", "b", "c"},
 			1,
@@ -78,7 +80,7 @@ func TestPlaceReplicas(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := PlaceReplicas(c.racks, len(c.want), c.replicationFactor, scripted(t, c.draws...))
+			got := PlaceReplicas(c.racks, len(c.want), c.replicationFactor, scriptedDraws(t, c.draws...))
 			if !reflect.DeepEqual(got, c.want) {
 				t.Errorf("got %v, want %v", got, c.want)
 			}
@@ -86,18 +88,17 @@ func TestPlaceReplicas(t *testing.T) {
 	}
 }
 
-// With as many partitions as brokers, and equal racks, every broker holds as many
-// replicas as any other, whatever the draws; and the replicas of a partition are in
-// different racks.
+// With equal racks and as many partitions as brokers, every broker holds the same number of
+// replicas for any draws, and the replicas of a partition are in different racks.
 func TestPlacementSpreadsReplicas(t *testing.T) {
 	racks := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c"}
-	draw := anyDraws()
+	draw := pseudoRandomDraws()
 	for range 100 {
-		holds := make([]int, len(racks)+1)
+		replicaCounts := make([]int, len(racks)+1)
 		for _, replicas := range PlaceReplicas(racks, len(racks), 3, draw) {
 			var used []string
 			for _, b := range replicas {
-				holds[b]++
+				replicaCounts[b]++
 				used = append(used, racks[b-1])
 			}
 			slices.Sort(used)
@@ -105,7 +106,7 @@ func TestPlacementSpreadsReplicas(t *testing.T) {
 				t.Fatalf("replicas %v are in racks %v", replicas, used)
 			}
 		}
-		for b, n := range holds[1:] {
+		for b, n := range replicaCounts[1:] {
 			if n != 3 {
 				t.Fatalf("broker %d holds %d replicas", b+1, n)
 			}
@@ -113,10 +114,10 @@ func TestPlacementSpreadsReplicas(t *testing.T) {
 	}
 }
 
-// Leaders are spread evenly over the racks, and over brokers without racks, but not
-// over the brokers of racks: a rack moves on by one broker each partition and has
-// the leader each third one, so that with three racks of three it is the same
-// broker again and again until the next shuffle.
+// Leaders are spread evenly over racks, and over brokers that have no rack, but not always over the
+// brokers within a rack. A rack advances by one broker per partition, and with three racks it
+// provides every third leader. With three brokers per rack, the same broker therefore leads each
+// time until the next shuffle.
 func TestPlacementSpreadsLeaders(t *testing.T) {
 	for name, c := range map[string]struct {
 		racks   []string
@@ -128,25 +129,26 @@ func TestPlacementSpreadsLeaders(t *testing.T) {
 		"three racks of two brokers": {[]string{"a", "b", "c", "a", "b", "c"}, 6},
 	} {
 		t.Run(name, func(t *testing.T) {
-			leads := make([]int, len(c.racks)+1)
-			for _, replicas := range PlaceReplicas(c.racks, len(c.racks), 3, anyDraws()) {
-				leads[replicas[0]]++
+			leaderCounts := make([]int, len(c.racks)+1)
+			for _, replicas := range PlaceReplicas(c.racks, len(c.racks), 3, pseudoRandomDraws()) {
+				leaderCounts[replicas[0]]++
 			}
 			leaders := 0
-			for _, n := range leads {
+			for _, n := range leaderCounts {
 				if n > 0 {
 					leaders++
 				}
 			}
 			if leaders != c.leaders {
-				t.Errorf("%d brokers lead, want %d: %v", leaders, c.leaders, leads[1:])
+				t.Errorf("%d brokers lead, want %d: %v", leaders, c.leaders, leaderCounts[1:])
 			}
 		})
 	}
 }
 
-// anyDraws is a small generator of its own, where the draws may be any.
-func anyDraws() func(int) int {
+// pseudoRandomDraws returns a simple deterministic generator for tests in which the values do not
+// matter.
+func pseudoRandomDraws() func(int) int {
 	seed := uint32(1)
 	return func(n int) int {
 		seed = seed*1664525 + 1013904223
@@ -154,11 +156,11 @@ func anyDraws() func(int) int {
 	}
 }
 
-func TestPlaceReplicasRefusesTooManyReplicas(t *testing.T) {
+func TestPlaceReplicasPanicsWithMoreReplicasThanBrokers(t *testing.T) {
 	defer func() {
 		if got := recover(); got != "kafka: replication factor 3 on 2 brokers" {
 			t.Errorf("panic %v", got)
 		}
 	}()
-	PlaceReplicas([]string{"", ""}, 1, 3, scripted(t))
+	PlaceReplicas([]string{"", ""}, 1, 3, scriptedDraws(t))
 }

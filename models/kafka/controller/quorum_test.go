@@ -16,11 +16,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// In the scripts of testdata/quorum every draw is its middle, except the age of the
-// voters' last fetches (age=, of 500 ms), how much later each saw the answer
-// (skews=(...), of 20 ms, in the order of the voters; 5 ms more from one to the next if
-// they are not given), the timers of two candidates that share the votes (retries=(...))
-// and the phase of a voter without leader (phase=).
+// In the scripts in testdata/quorum every draw defaults to 0.5. Arguments override the age of the
+// voters' last fetches (age=, a fraction of 500 ms), the delay with which each voter saw the
+// response (skews=(...), fractions of 20 ms in voter order, by default 5 ms apart), the timers of
+// the two candidates in a split vote (retries=(...)) and the phase of a leaderless voter (phase=).
 func TestQuorumScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/quorum", func(t *testing.T, path string) {
 		t.Helper()
@@ -34,24 +33,24 @@ func TestQuorumScripts(t *testing.T) {
 			switch d.Cmd {
 			case "quorum":
 				q = NewQuorum(DefaultQuorumConfig(), kafkatest.BrokersArg(t, d, "voters"))
-				return activeLine(q)
+				return formatActiveController(q)
 			case "down":
-				how := VoterCrashed
+				cause := VoterCrashed
 				if d.HasArg("silent") {
-					how = VoterSilent
+					cause = VoterUnreachable
 				}
 				if d.HasArg("stopped") {
-					how = VoterStopped
+					cause = VoterStopped
 				}
-				return effectLine(q.VoterDown(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), how, drawsArg(t, d)))
+				return formatQuorumEffect(q.VoterDown(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), cause, drawsArg(t, d)))
 			case "up":
-				return effectLine(q.VoterUp(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), drawsArg(t, d)))
+				return formatQuorumEffect(q.VoterUp(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), drawsArg(t, d)))
 			case "elected":
-				id, ok := q.Elected(now)
+				id, ok := q.CompleteElection(now)
 				if !ok {
-					return "out of date\n" + activeLine(q)
+					return "out of date\n" + formatActiveController(q)
 				}
-				return fmt.Sprintf("%d\n", id) + activeLine(q)
+				return fmt.Sprintf("%d\n", id) + formatActiveController(q)
 			default:
 				d.Fatalf(t, "unknown command %q", d.Cmd)
 				return ""
@@ -60,16 +59,16 @@ func TestQuorumScripts(t *testing.T) {
 	})
 }
 
-func activeLine(q *Quorum) string {
+func formatActiveController(q *Quorum) string {
 	if id, ok := q.Active(); ok {
 		return fmt.Sprintf("active: %d\n", id)
 	}
 	return "active: none\n"
 }
 
-func effectLine(effect QuorumEffect) string {
+func formatQuorumEffect(effect QuorumEffect) string {
 	switch effect.Change {
-	case QuorumKept:
+	case QuorumUnchanged:
 		return "as before\n"
 	case QuorumElecting:
 		return fmt.Sprintf("electing %d, active at %s\n", effect.Voter, effect.At.Sub(0))
@@ -83,7 +82,7 @@ func effectLine(effect QuorumEffect) string {
 
 func drawsArg(t *testing.T, d *datadriven.TestData) *QuorumDraws {
 	t.Helper()
-	draws := &QuorumDraws{FetchAge: 0.5, Retry: [2]float64{0.5, 0.5}, Phase: 0.5, Work: 0.5}
+	draws := &QuorumDraws{FetchAge: 0.5, Retry: [2]float64{0.5, 0.5}, Phase: 0.5, Activation: 0.5}
 	for i := range draws.Skew {
 		draws.Skew[i] = 0.25 * float64(i)
 	}
@@ -109,23 +108,23 @@ func drawsArg(t *testing.T, d *datadriven.TestData) *QuorumDraws {
 		case "phase":
 			draws.Phase = number(arg.Vals[0])
 		case "work":
-			draws.Work = number(arg.Vals[0])
+			draws.Activation = number(arg.Vals[0])
 		}
 	}
 	return draws
 }
 
-// The failover of three voters after a crash of the active one: 1.55 to 2.17 s where the
-// timers are apart, and 1 to 2 s more where they are less than 4 of 20 ms apart, which
-// is 1 − 0.8² of all: 2 s, less 0.25 s of age, 0.013 s of the later skew, 0.1 s of work
-// and 0.36 × 1.33 s.
-func TestQuorumFailoverOfThree(t *testing.T) {
+// After the active controller of three voters crashes, failover takes 1.55 to 2.17 s. It takes 1 to
+// 2 s longer if the survivors' timers, spread over 20 ms, are less than 4 ms apart, which has
+// probability 1 − 0.8². The mean is 2 s − 0.25 s (fetch age) + 0.013 s (later skew) + 0.1 s
+// (activation) + 0.36 × 1.33 s.
+func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 	stream := rng.New(1, "quorum", "test")
 	const n = 100_000
 	split, sum := 0, time.Duration(0)
 	for range n {
 		q := NewQuorum(DefaultQuorumConfig(), []kafka.BrokerID{101, 102, 103})
-		draws := &QuorumDraws{FetchAge: stream.Float64(), Work: stream.Float64(), Retry: [2]float64{stream.Float64(), stream.Float64()}}
+		draws := &QuorumDraws{FetchAge: stream.Float64(), Activation: stream.Float64(), Retry: [2]float64{stream.Float64(), stream.Float64()}}
 		for i := range draws.Skew {
 			draws.Skew[i] = stream.Float64()
 		}
@@ -153,7 +152,8 @@ func TestQuorumFailoverOfThree(t *testing.T) {
 		}
 		sum += took
 	}
-	// Three standard errors: √(0.36 × 0.64 / n), and a deviation of 0.7 s.
+	// The tolerances are three standard errors: √(0.36 × 0.64 / n) for the share, and a standard
+	// deviation of 0.7 s for the mean.
 	if share := float64(split) / n; math.Abs(share-0.36) > 0.005 {
 		t.Errorf("%.3f of the elections are split", share)
 	}

@@ -8,13 +8,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Reassign begins to move a partition to other brokers of its PartitionInfo, preferred leader first
-// (ReplicationControlManager.changePartitionReassignment). It is on the old and the new ones until the new ones are in
-// sync; then the same record takes the others away, and if one of them led, the first of the new order leads. It panics
-// if the partition moves already.
+// Reassign starts moving partition p to the brokers in to, preferred leader first, all of which
+// must be listed in its PartitionInfo (ReplicationControlManager.changePartitionReassignment). The
+// partition has both the old and the new replicas until the new ones are in sync. The record that
+// adds them to the ISR also removes the old replicas; if one of those was the leader, the first
+// replica in the new order takes over. Reassign panics if p is already being reassigned.
 func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []kafka.Change) []kafka.Change {
 	old := c.partitions[p]
-	if old.Moves() {
+	if old.IsReassigning() {
 		panic(fmt.Sprintf("kafka: partition %d is reassigned twice", p))
 	}
 	var order []kafka.ReplicaIndex
@@ -26,45 +27,47 @@ func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []ka
 	begun := old
 	begun.Adding, begun.Absent = old.Absent&target, old.Absent&^target
 	begun.Removing = kafka.AllReplicas(len(c.assignments[p])) &^ old.Absent &^ target
-	if c.orders == nil {
-		c.orders = make([][]kafka.ReplicaIndex, len(c.partitions))
+	if c.replicaOrders == nil {
+		c.replicaOrders = make([][]kafka.ReplicaIndex, len(c.partitions))
 	}
-	c.orders[p], c.partitions[p] = order, begun
-	change := c.proposal(p, electOnline, nobody())
-	next, kind := c.changed(p, &change)
+	c.replicaOrders[p], c.partitions[p] = order, begun
+	change := c.newPartitionChange(p, electOnline, noOverrides())
+	next, kind := c.applyChange(p, &change)
 	next.PartitionEpoch = old.PartitionEpoch + 1
-	c.replace(p, next)
-	c.imbalanced.set(p, next.Leader != c.Preferred(p))
-	return c.record(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+	c.storePartition(p, next)
+	c.imbalanced.set(p, next.Leader != c.PreferredReplica(p))
+	return c.appendRecord(kafka.Change{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
 }
 
-// Preferred is the replica that should lead a partition.
-func (c *Controller) Preferred(p kafka.PartitionID) kafka.ReplicaIndex {
-	if order := c.order(p); order != nil {
+// PreferredReplica returns the preferred leader of p.
+func (c *Controller) PreferredReplica(p kafka.PartitionID) kafka.ReplicaIndex {
+	if order := c.replicaOrder(p); order != nil {
 		return order[0]
 	}
 	return 0
 }
 
-// order is that of a partition's replicas since it was reassigned; nil: that of their indexes.
-func (c *Controller) order(p kafka.PartitionID) []kafka.ReplicaIndex {
-	if c.orders == nil {
+// replicaOrder returns the order of p's replicas after a reassignment, or nil if they are in index
+// order.
+func (c *Controller) replicaOrder(p kafka.PartitionID) []kafka.ReplicaIndex {
+	if c.replicaOrders == nil {
 		return nil
 	}
-	return c.orders[p]
+	return c.replicaOrders[p]
 }
 
-// changed is a partition after a change, which ends its reassignment if it can. Replicas that go raise the leader
-// epoch (PartitionChangeBuilder.completeReassignmentIfNeeded, triggerLeaderEpochBumpForReplicaReassignmentIfNeeded).
-func (c *Controller) changed(p kafka.PartitionID, change *partitionChange) (kafka.PartitionState, kafka.ElectionKind) {
+// applyChange returns the state of p after change, completing its reassignment if possible.
+// Removing replicas bumps the leader epoch (PartitionChangeBuilder.completeReassignmentIfNeeded,
+// triggerLeaderEpochBumpForReplicaReassignmentIfNeeded).
+func (c *Controller) applyChange(p kafka.PartitionID, change *partitionChange) (kafka.PartitionState, kafka.ElectionKind) {
 	old := c.partitions[p]
-	if !old.Moves() || !c.arrived(p, change.targetISR) {
+	if !old.IsReassigning() || !c.canCompleteReassignment(p, change.targetISR) {
 		return change.apply(old)
 	}
 	done := old
 	done.Absent, done.Adding, done.Removing = old.Absent|old.Removing, 0, 0
 	done.ISR, done.ELR = old.ISR&^old.Removing, old.ELR&^old.Removing
-	change.targetISR, change.acceptable = change.targetISR&^old.Removing, change.acceptable&^old.Removing
+	change.targetISR, change.acceptableLeaders = change.targetISR&^old.Removing, change.acceptableLeaders&^old.Removing
 	change.minISR = scenario.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-done.Absent.Len())
 	next, kind := change.apply(done)
 	next.PartitionEpoch = old.PartitionEpoch + 1
@@ -74,9 +77,11 @@ func (c *Controller) changed(p kafka.PartitionID, change *partitionChange) (kafk
 	return next, kind
 }
 
-// arrived says whether an ISR ends a reassignment (PartitionReassignmentReplicas.maybeCompleteReassignment). It has to
-// hold all that stay, and from 4.3 on only those that are new (KAFKA-19975).
-func (c *Controller) arrived(p kafka.PartitionID, isr kafka.ReplicaSet) bool {
+// canCompleteReassignment reports whether isr completes the reassignment of p
+// (PartitionReassignmentReplicas.maybeCompleteReassignment). The ISR must contain all target
+// replicas; since Kafka 4.3 only the added ones, unless the replication factor shrinks
+// (KAFKA-19975).
+func (c *Controller) canCompleteReassignment(p kafka.PartitionID, isr kafka.ReplicaSet) bool {
 	s := &c.partitions[p]
 	needed := kafka.AllReplicas(len(c.assignments[p])) &^ s.Absent &^ s.Removing
 	if c.config.Version >= scenario.V43 && s.Adding.Len() >= s.Removing.Len() {

@@ -15,57 +15,57 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// The scripts under testdata are stories of a cluster and its controller. Time
-// stands still unless a command says at=DURATION; a heartbeat reports that its
-// broker has applied all metadata unless it says offset=N.
+// The scripts in testdata drive a controller through a sequence of commands. Time advances only
+// when a command has at=DURATION. A heartbeat reports that its broker has applied all metadata,
+// unless it has offset=N.
 func TestControllerScripts(t *testing.T) {
 	for _, dir := range []string{"controller", "election", "elr"} {
 		datadriven.Walk(t, "testdata/"+dir, func(t *testing.T, path string) {
 			t.Helper()
-			var story controllerStory
+			var script controllerScript
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 				t.Helper()
-				return story.run(t, d)
+				return script.run(t, d)
 			})
 		})
 	}
 }
 
-// controllerStory is the state of one script.
-type controllerStory struct {
-	controller *Controller
-	now        sim.Time
-	processes  int32 // that have registered
+// controllerScript holds the state of one test script.
+type controllerScript struct {
+	controller   *Controller
+	now          sim.Time
+	incarnations int32 // number of broker processes registered so far
 }
 
-func (s *controllerStory) run(t *testing.T, d *datadriven.TestData) string {
+func (s *controllerScript) run(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	if d.HasArg("at") {
 		s.now = sim.Time(0).Add(kafkatest.DurationArg(t, d, "at", 0))
 	}
 	switch d.Cmd {
 	case "cluster":
-		s.create(t, d)
-		return s.partitions()
+		s.createCluster(t, d)
+		return s.formatPartitions()
 	case "brokers":
-		return s.brokers()
+		return s.formatBrokers()
 	case "partitions":
-		return s.partitions()
+		return s.formatPartitions()
 	case "check":
-		return s.check()
+		return s.fenceAllStale()
 	case "heartbeat":
 		return s.heartbeat(t, d)
 	case "register":
 		return s.register(t, d)
 	case "alter":
-		return s.alter(t, d)
+		return s.alterPartition(t, d)
 	default:
-		return s.operator(t, d)
+		return s.runAdminCommand(t, d)
 	}
 }
 
-// operator runs the commands that are neither a broker's nor a look.
-func (s *controllerStory) operator(t *testing.T, d *datadriven.TestData) string {
+// runAdminCommand runs the script commands that are neither broker requests nor state queries.
+func (s *controllerScript) runAdminCommand(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	var out []kafka.Change
 	before := s.controller.MetadataOffset()
@@ -86,16 +86,16 @@ func (s *controllerStory) operator(t *testing.T, d *datadriven.TestData) string 
 	case "config":
 		settings := TopicConfig{kafkatest.NumberArg(t, d, "min", 1), d.HasArg("unclean")}
 		out = s.controller.SetTopicConfig(PartitionRange{0, kafka.PartitionID(len(s.controller.partitions))}, settings, nil)
-		return fmt.Sprintf("records: %d\n", s.controller.MetadataOffset()-before) + s.render(out)
+		return fmt.Sprintf("records: %d\n", s.controller.MetadataOffset()-before) + s.formatChanges(out)
 	default:
 		d.Fatalf(t, "unknown command %q", d.Cmd)
 	}
-	return s.render(out)
+	return s.formatChanges(out)
 }
 
-// create builds the cluster: one partition a line, its replicas in order, with
-// "min=2" and "unclean" as wanted.
-func (s *controllerStory) create(t *testing.T, d *datadriven.TestData) {
+// createCluster builds the cluster from the script input. Each line is a partition: its replicas in
+// order, optionally with "min=2" and "unclean".
+func (s *controllerScript) createCluster(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	config := Config{SessionTimeout: 9 * time.Second, ELR: d.HasArg("elr"), Version: scenario.V43}
 	if d.HasArg("v40") {
@@ -123,8 +123,8 @@ func (s *controllerStory) create(t *testing.T, d *datadriven.TestData) {
 	s.controller, s.now = New(config, kafkatest.NumberArg(t, d, "brokers", 3), partitions), 0
 }
 
-// heartbeat sends one heartbeat of each broker named.
-func (s *controllerStory) heartbeat(t *testing.T, d *datadriven.TestData) string {
+// heartbeat sends one heartbeat for each listed broker.
+func (s *controllerScript) heartbeat(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	var text strings.Builder
 	for _, b := range kafkatest.BrokersArg(t, d, "broker") {
@@ -136,37 +136,37 @@ func (s *controllerStory) heartbeat(t *testing.T, d *datadriven.TestData) string
 			WantShutdown:   d.HasArg("shutdown"),
 		}
 		result, out := s.controller.Heartbeat(s.now, request, nil)
-		fmt.Fprintf(&text, "broker %d:%s\n%s", b, flags(
+		fmt.Fprintf(&text, "broker %d:%s\n%s", b, formatFlags(
 			"stale epoch", result.StaleEpoch, "fenced", result.Fenced, "caught up", result.CaughtUp,
-			"in controlled shutdown", result.InControlledShutdown, "may exit", result.ShouldShutdown), s.render(out))
+			"in controlled shutdown", result.InControlledShutdown, "may exit", result.ShouldShutdown), s.formatChanges(out))
 	}
 	return text.String()
 }
 
-func (s *controllerStory) register(t *testing.T, d *datadriven.TestData) string {
+func (s *controllerScript) register(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	b := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0))
 	if !d.HasArg("again") {
-		s.processes++
+		s.incarnations++
 	}
 	request := RegisterRequest{
 		Broker:         b,
-		Incarnation:    s.processes,
-		Clean:          d.HasArg("clean"),
+		Incarnation:    s.incarnations,
+		CleanShutdown:  d.HasArg("clean"),
 		PreviousEpoch:  kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "previous", int(s.controller.Broker(b).Epoch))),
 		EmptyDirectory: d.HasArg("empty-directory"),
 	}
 	result, out := s.controller.Register(s.now, request, nil)
 	switch {
-	case result.Refused:
+	case result.Rejected:
 		return "DUPLICATE_BROKER_REGISTRATION\n"
 	case len(out) == 0:
 		return fmt.Sprintf("broker %d: as before, epoch %d\n", b, result.Epoch)
 	}
-	return s.render(out)
+	return s.formatChanges(out)
 }
 
-func (s *controllerStory) alter(t *testing.T, d *datadriven.TestData) string {
+func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	b, p := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0)), kafka.PartitionID(kafkatest.NumberArg(t, d, "partition", 0))
 	request := AlterRequest{Broker: b, Partition: p, Recovering: d.HasArg("recovering")}
@@ -192,27 +192,27 @@ func (s *controllerStory) alter(t *testing.T, d *datadriven.TestData) string {
 		}
 	}
 	result, out := s.controller.AlterPartition(request, nil)
-	return result.Error.String() + "\n" + s.render(out)
+	return result.Error.String() + "\n" + s.formatChanges(out)
 }
 
-// check runs passes of FenceStale until one fences nobody.
-func (s *controllerStory) check() string {
+// fenceAllStale calls FenceStale until it fences no more brokers.
+func (s *controllerScript) fenceAllStale() string {
 	var text strings.Builder
 	for {
 		b, out := s.controller.FenceStale(s.now, nil)
 		if b == kafka.NoBroker {
 			return text.String() + "none stale\n"
 		}
-		text.WriteString(s.render(out))
+		text.WriteString(s.formatChanges(out))
 	}
 }
 
-func (s *controllerStory) render(out []kafka.Change) string {
+func (s *controllerScript) formatChanges(out []kafka.Change) string {
 	var text strings.Builder
 	for _, change := range out {
 		switch change.Kind {
 		case kafka.PartitionChanged:
-			fmt.Fprintf(&text, "partition %d: %s%s\n", change.Partition, s.state(change.Partition, change.State), electionName(change.Election))
+			fmt.Fprintf(&text, "partition %d: %s%s\n", change.Partition, s.formatPartition(change.Partition, change.State), electionName(change.Election))
 		case kafka.BrokerRegistered:
 			fmt.Fprintf(&text, "broker %d: registered, epoch %d\n", change.Broker, change.Epoch)
 		case kafka.BrokerFenced:
@@ -228,8 +228,8 @@ func (s *controllerStory) render(out []kafka.Change) string {
 	return text.String()
 }
 
-// state prints a partition with brokers instead of replica indexes.
-func (s *controllerStory) state(p kafka.PartitionID, state kafka.PartitionState) string {
+// formatPartition formats a partition's state using broker ids instead of replica indexes.
+func (s *controllerScript) formatPartition(p kafka.PartitionID, state kafka.PartitionState) string {
 	assignment := s.controller.Assignment(p)
 	name := func(i kafka.ReplicaIndex) string {
 		if i == kafka.NoReplica {
@@ -259,30 +259,30 @@ func (s *controllerStory) state(p kafka.PartitionID, state kafka.PartitionState)
 	return text
 }
 
-func (s *controllerStory) partitions() string {
+func (s *controllerScript) formatPartitions() string {
 	var text strings.Builder
 	for p := range s.controller.partitions {
-		fmt.Fprintf(&text, "partition %d: %s\n", p, s.state(kafka.PartitionID(p), s.controller.Partition(kafka.PartitionID(p))))
+		fmt.Fprintf(&text, "partition %d: %s\n", p, s.formatPartition(kafka.PartitionID(p), s.controller.Partition(kafka.PartitionID(p))))
 	}
 	return text.String()
 }
 
-func (s *controllerStory) brokers() string {
+func (s *controllerScript) formatBrokers() string {
 	var text strings.Builder
 	for i := range s.controller.brokers {
 		broker := s.controller.Broker(kafka.BrokerID(i + 1))
 		contact := "no session"
-		if broker.ContactKnown {
+		if broker.HasSession {
 			contact = "last contact " + broker.LastContact.Sub(0).String()
 		}
 		fmt.Fprintf(&text, "broker %d: epoch %d, %s,%s metadata %d\n", i+1, broker.Epoch, contact,
-			flags("fenced,", broker.Fenced, "in controlled shutdown,", broker.InControlledShutdown), broker.MetadataOffset)
+			formatFlags("fenced,", broker.Fenced, "in controlled shutdown,", broker.InControlledShutdown), broker.MetadataOffset)
 	}
 	return text.String()
 }
 
-// flags names the true ones of pairs of a name and a bool.
-func flags(pairs ...any) string {
+// formatFlags takes alternating names and bools, and joins the names whose bool is true.
+func formatFlags(pairs ...any) string {
 	text := ""
 	for i := 0; i < len(pairs); i += 2 {
 		if pairs[i+1].(bool) {

@@ -7,38 +7,36 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Partition assignors of the classic protocol. They run at the group's leader,
-// which is a client. Duties of the caller:
+// The partition assignors of the classic protocol run on the group leader, which is a client. The
+// caller must:
+//   - Number the group's partitions from 0, topic by topic in name order, which is the order in
+//     which Kafka assigns them. All members subscribe to all topics of the group.
+//   - Pass the members in Roster order.
+//   - Under the cooperative protocol, send the result of AssignSticky unchanged. A partition that
+//     must move is NoOwner until its owner, finding it missing from its assignment, has revoked it
+//     and the group rebalances again.
 //
-//  1. Number the group's partitions from 0: the topics in name order, which is
-//     the order in which Kafka deals them out, and each topic's partitions in
-//     turn. All members subscribe to all topics of the group.
-//  2. Give the members in the order of a Roster.
-//  3. Under the cooperative protocol send the result of AssignSticky as it is:
-//     a partition that must change hands is NoOwner until its owner, which finds
-//     it missing from its assignment, has let go and the group rebalances again.
-//
-// Racks are not modelled: kafka.md has no rack-aware consumer.
+// Racks are not modelled, because kafka.md has no rack-aware consumer.
 
-// An Owner is a position in the list of members that an assignor was given.
+// An Owner is an index into the list of members passed to an assignor.
 type Owner int32
 
-// NoOwner is the owner of a partition that nobody is assigned.
+// NoOwner marks an unassigned partition.
 const NoOwner Owner = -1
 
 // TopicPartitions is the number of partitions of one topic, 1 or more.
 type TopicPartitions int32
 
-// A MemberSubscription is a member as the leader sees it.
+// A MemberSubscription describes a member to the group leader's assignor.
 type MemberSubscription struct {
 	Key        MemberKey
 	Static     bool
-	Owned      []int32    // partitions that it claims, ascending
-	Generation Generation // the generation in which it got them
+	Owned      []int32    // partitions that the member claims to own, in ascending order
+	Generation Generation // generation in which the member was assigned Owned
 }
 
-// compareMembers orders members as the assignors do: by instance id, members
-// without one behind, by member id (AbstractPartitionAssignor.MemberInfo).
+// compareMembers orders members as Kafka's assignors do: static members first, by instance id, then
+// dynamic members by member id (AbstractPartitionAssignor.MemberInfo).
 func compareMembers(a, b MemberSubscription) int {
 	if a.Static != b.Static {
 		if a.Static {
@@ -49,8 +47,8 @@ func compareMembers(a, b MemberSubscription) int {
 	return a.Key.compare(b.Key)
 }
 
-// Assign computes the plan of a generation from its roster. It panics on an
-// assignor that does not exist.
+// Assign computes the assignment of a generation from its roster. It panics if the assignor is
+// unknown.
 func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *Roster, topics []TopicPartitions) *Plan {
 	plan := Plan{Members: make([]MemberKey, len(roster.Members))}
 	for i, m := range roster.Members {
@@ -70,15 +68,15 @@ func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *Rost
 	default:
 		panic(fmt.Sprintf("kafka: no partition assignor %d", assignor))
 	}
-	return plan.sorted()
+	return plan.withMemberIndex()
 }
 
-// AssignRange gives each topic's partitions to the members in consecutive runs:
-// of P partitions each of C members gets P/C, and the first P mod C one more,
-// the same members for every topic (clients/.../RangeAssignor.java
-// assignRanges). The result is by partition.
+// AssignRange assigns each topic's partitions to the members in consecutive ranges. With P
+// partitions and C members, each member gets P/C partitions, and the first P mod C members get one
+// more, for every topic (clients/.../RangeAssignor.java assignRanges). The result is indexed by
+// partition.
 func AssignRange(members []MemberSubscription, topics []TopicPartitions) []Owner {
-	owners := unassigned(topics)
+	owners := newUnassignedOwners(topics)
 	if len(members) == 0 {
 		return owners
 	}
@@ -101,11 +99,11 @@ func AssignRange(members []MemberSubscription, topics []TopicPartitions) []Owner
 	return owners
 }
 
-// AssignRoundRobin deals the partitions of all topics out to the members in turn
-// (clients/.../RoundRobinAssignor.java assign; kgo group_balancer.go roundRobinBalancer).
-// The result is by partition.
+// AssignRoundRobin assigns the partitions of all topics to the members round-robin
+// (clients/.../RoundRobinAssignor.java assign; kgo group_balancer.go roundRobinBalancer). The
+// result is indexed by partition.
 func AssignRoundRobin(members []MemberSubscription, topics []TopicPartitions) []Owner {
-	owners := unassigned(topics)
+	owners := newUnassignedOwners(topics)
 	for p := range owners {
 		if len(members) > 0 {
 			owners[p] = Owner(p % len(members))
@@ -114,8 +112,8 @@ func AssignRoundRobin(members []MemberSubscription, topics []TopicPartitions) []
 	return owners
 }
 
-// unassigned is a table of all partitions of topics without an owner.
-func unassigned(topics []TopicPartitions) []Owner {
+// newUnassignedOwners returns an owner table in which every partition of topics is NoOwner.
+func newUnassignedOwners(topics []TopicPartitions) []Owner {
 	total := 0
 	for _, topic := range topics {
 		if topic < 1 {

@@ -39,12 +39,12 @@ func TestStreamsPlacementConverges(t *testing.T) {
 	}
 }
 
-// catchUp lets the remaining instances restore all that they were assigned.
+// catchUp makes the remaining instances fully restore all tasks placed on them.
 func catchUp(s *StreamsGroup, placed []Placement) {
 	for task := range placed {
 		s.Replicas[task] = nil
 		for i := range s.Instances {
-			if placed[task].has(i) {
+			if placed[task].hasInstance(i) {
 				s.Replicas[task] = append(s.Replicas[task], TaskReplica{Instance: i})
 			}
 		}

@@ -15,9 +15,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestAssignorScripts: range, roundrobin, sticky and cooperative take topics=(partitions,
-// ...) and a line for each member: its name, and after it what it has, as in
-// "m0 gen=3 0 1 2".
+// The script commands range, roundrobin, sticky and cooperative take topics=(partitions, ...) and
+// one input line per member. Each line has the member's name followed by its generation and owned
+// partitions, as in "m0 gen=3 0 1 2".
 func TestAssignorScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/assignor", func(t *testing.T, path string) {
 		t.Helper()
@@ -27,16 +27,16 @@ func TestAssignorScripts(t *testing.T) {
 			for _, n := range kafkatest.NumbersArg(t, d, "topics") {
 				topics = append(topics, groups.TopicPartitions(n))
 			}
-			members := subscriptions(t, d.Input)
+			members := parseSubscriptions(t, d.Input)
 			switch d.Cmd {
 			case "range":
-				return owned(members, groups.AssignRange(members, topics))
+				return formatAssignment(members, groups.AssignRange(members, topics))
 			case "roundrobin":
-				return owned(members, groups.AssignRoundRobin(members, topics))
+				return formatAssignment(members, groups.AssignRoundRobin(members, topics))
 			case "sticky":
-				return owned(members, groups.AssignSticky(members, topics, false))
+				return formatAssignment(members, groups.AssignSticky(members, topics, false))
 			case "cooperative":
-				return owned(members, groups.AssignSticky(members, topics, true))
+				return formatAssignment(members, groups.AssignSticky(members, topics, true))
 			default:
 				t.Fatalf("%s: no command %q", d.Pos, d.Cmd)
 				return ""
@@ -45,7 +45,7 @@ func TestAssignorScripts(t *testing.T) {
 	})
 }
 
-func subscriptions(t *testing.T, input string) []groups.MemberSubscription {
+func parseSubscriptions(t *testing.T, input string) []groups.MemberSubscription {
 	t.Helper()
 	var members []groups.MemberSubscription
 	for line := range strings.Lines(input) {
@@ -66,7 +66,7 @@ func subscriptions(t *testing.T, input string) []groups.MemberSubscription {
 	return members
 }
 
-func owned(members []groups.MemberSubscription, owners []groups.Owner) string {
+func formatAssignment(members []groups.MemberSubscription, owners []groups.Owner) string {
 	var text strings.Builder
 	for i := range members {
 		fmt.Fprintf(&text, "m%d:", i)
@@ -85,9 +85,9 @@ func owned(members []groups.MemberSubscription, owners []groups.Owner) string {
 	return text.String()
 }
 
-// TestRangeShares: of each topic the first P mod C members have ceil(P/C)
-// partitions in a row, the others floor(P/C) (kafka.md C.4).
-func TestRangeShares(t *testing.T) {
+// For each topic, the first P mod C members get ceil(P/C) consecutive partitions and the others get
+// floor(P/C) (kafka.md C.4).
+func TestRangeAssignorGivesConsecutiveEvenShares(t *testing.T) {
 	for partitions := 1; partitions <= 12; partitions++ {
 		for count := 1; count <= 7; count++ {
 			topics := []groups.TopicPartitions{3, groups.TopicPartitions(partitions)}
@@ -100,7 +100,7 @@ func TestRangeShares(t *testing.T) {
 				if m < partitions%count {
 					share++
 				}
-				if got := tally(owners[3:])[groups.Owner(m)]; got != share {
+				if got := countByOwner(owners[3:])[groups.Owner(m)]; got != share {
 					t.Errorf("%d partitions, %d members: member %d has %d, want %d", partitions, count, m, got, share)
 				}
 			}
@@ -108,7 +108,7 @@ func TestRangeShares(t *testing.T) {
 	}
 }
 
-func tally(owners []groups.Owner) map[groups.Owner]int {
+func countByOwner(owners []groups.Owner) map[groups.Owner]int {
 	counts := map[groups.Owner]int{}
 	for _, owner := range owners {
 		counts[owner]++
@@ -116,8 +116,8 @@ func tally(owners []groups.Owner) map[groups.Owner]int {
 	return counts
 }
 
-// history draws members that own disjoint parts of n partitions.
-func history(r *rand.Rand, n int) []groups.MemberSubscription {
+// randomSubscriptions returns random members that own disjoint subsets of n partitions.
+func randomSubscriptions(r *rand.Rand, n int) []groups.MemberSubscription {
 	members := make([]groups.MemberSubscription, 1+r.IntN(5))
 	for i := range members {
 		members[i].Key = groups.MemberKey{Member: groups.MemberID(i), Incarnation: 1}
@@ -131,9 +131,9 @@ func history(r *rand.Rand, n int) []groups.MemberSubscription {
 	return members
 }
 
-// mostKept is a naive twin: the largest number of partitions that can stay where
-// they are in any balanced assignment, by trying all of them.
-func mostKept(members []groups.MemberSubscription, partitions int) int {
+// maxRetainedPartitions is a brute-force reference. It returns the largest number of partitions
+// that can keep their owner in any balanced assignment.
+func maxRetainedPartitions(members []groups.MemberSubscription, partitions int) int {
 	owner := make([]int, partitions)
 	for p := range owner {
 		owner[p] = -1
@@ -170,11 +170,11 @@ func mostKept(members []groups.MemberSubscription, partitions int) int {
 	return best
 }
 
-func TestStickyMovesTheLeast(t *testing.T) {
+func TestStickyAssignorMovesFewestPartitions(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 300 {
 		partitions := 1 + r.IntN(7)
-		members := history(r, partitions)
+		members := randomSubscriptions(r, partitions)
 		owners := groups.AssignSticky(members, []groups.TopicPartitions{groups.TopicPartitions(partitions)}, false)
 		kept := 0
 		for i, m := range members {
@@ -184,16 +184,16 @@ func TestStickyMovesTheLeast(t *testing.T) {
 				}
 			}
 		}
-		if want := mostKept(members, partitions); kept != want {
+		if want := maxRetainedPartitions(members, partitions); kept != want {
 			t.Fatalf("%v: %v keeps %d partitions, %d could stay", members, owners, kept, want)
 		}
 	}
 }
 
-// TestStickyProperties: every partition has one owner, totals differ by at most
-// one; the cooperative form withholds exactly what changes hands, and the round
-// after that hands it out without another move.
-func TestStickyProperties(t *testing.T) {
+// Every partition has one owner, and partition counts differ by at most one. The cooperative
+// variant withholds exactly the partitions that move, and the next round assigns them without
+// further moves.
+func TestStickyAssignorBalancesAndWithholdsMoves(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for range 2000 {
 		topics := make([]groups.TopicPartitions, 1+r.IntN(4))
@@ -202,7 +202,7 @@ func TestStickyProperties(t *testing.T) {
 			topics[i] = groups.TopicPartitions(1 + r.IntN(9))
 			partitions += int(topics[i])
 		}
-		members := history(r, partitions)
+		members := randomSubscriptions(r, partitions)
 		owners := groups.AssignSticky(members, topics, false)
 		checkBalanced(t, members, owners)
 
@@ -235,7 +235,7 @@ func TestStickyProperties(t *testing.T) {
 
 func checkBalanced(t *testing.T, members []groups.MemberSubscription, owners []groups.Owner) {
 	t.Helper()
-	counts := tally(owners)
+	counts := countByOwner(owners)
 	least, most := len(owners), 0
 	for i := range members {
 		least, most = min(least, counts[groups.Owner(i)]), max(most, counts[groups.Owner(i)])
@@ -254,15 +254,14 @@ func ownerOf(members []groups.MemberSubscription, p int32) groups.Owner {
 	return groups.NoOwner
 }
 
-// TestUniformProperties: every partition has one owner and totals differ by at most one, whoever comes or
-// goes; nobody loses what he had while he has no more than his share, and where nothing has changed nothing
-// moves.
-func TestUniformProperties(t *testing.T) {
+// Every partition has one owner, and partition counts differ by at most one, whichever members join
+// or leave. Each member keeps its partitions up to its share, and nothing moves if nothing changed.
+func TestUniformAssignorIsBalancedAndSticky(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	for range 2000 {
 		topics := []groups.TopicPartitions{groups.TopicPartitions(1 + r.IntN(9)), groups.TopicPartitions(1 + r.IntN(9))}
 		partitions := int(topics[0] + topics[1])
-		members := history(r, partitions)
+		members := randomSubscriptions(r, partitions)
 		owners := groups.AssignUniform(members, topics)
 		checkBalanced(t, members, owners)
 		for i, m := range members {
@@ -291,15 +290,15 @@ func TestUniformProperties(t *testing.T) {
 	}
 }
 
-// TestLeaderKnowsFewerPartitions: where a topic that is not the last one is still to get partitions, the
-// plan names those that are there by their numbers in the group.
-func TestLeaderKnowsFewerPartitions(t *testing.T) {
+// If a topic other than the last one has partitions that do not exist yet, the plan still uses
+// group-wide numbers for the existing partitions.
+func TestLeaderAssignsOnlyKnownPartitions(t *testing.T) {
 	m := groups.NewMember(groups.MemberConfig{
 		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor, Topics: []groups.TopicPartitions{4, 2},
 		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second, MaxPollInterval: time.Minute, RebalanceTimeout: time.Minute,
 		RequestTimeout: time.Second, RetryBackoff: time.Second, RetryBackoffMax: time.Second,
 	})
-	m.OnTopics(0, []groups.TopicPartitions{2, 2}, nil)
+	m.OnTopicMetadata(0, []groups.TopicPartitions{2, 2}, nil)
 	m.Start(0, nil)
 	m.OnPoll(0, nil)
 	join := m.OnCoordinator(0, nil)[0].Request

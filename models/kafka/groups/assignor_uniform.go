@@ -1,21 +1,22 @@
 package groups
 
-// AssignUniform is the assignor that brokers use unless they are told otherwise, for members with the
-// same topics: totals differ by one at most, and members keep what they had. What is free goes to the
-// members in turn, in runs. The result is by partition (group-coordinator/.../assignor/
-// UniformHomogeneousAssignmentBuilder.java). Kafka walks hash maps of members and topics; the order here
-// is one that it may have.
+// AssignUniform implements the brokers' default assignor for members that subscribe to the same
+// topics. Partition counts differ by at most one, and members keep their previous partitions where
+// possible. Unowned partitions go to the members in order, in consecutive ranges. The result is
+// indexed by partition (group-coordinator/.../assignor/UniformHomogeneousAssignmentBuilder.java).
+// Kafka iterates over hash maps of members and topics, so the order used here is one of its
+// possible orders.
 func AssignUniform(members []MemberSubscription, topics []TopicPartitions) []Owner {
-	owners := unassigned(topics)
+	owners := newUnassignedOwners(topics)
 	if len(members) == 0 {
 		return owners
 	}
-	free := ofNobody(members, len(owners))
-	least, larger := len(owners)/len(members), len(owners)%len(members) // so many members get one more
-	room := make([]int, len(members))
+	free := unownedPartitions(members, len(owners))
+	minQuota, extraSlots := len(owners)/len(members), len(owners)%len(members) // extraSlots members get one more partition
+	remainingQuota := make([]int, len(members))
 	for i := range members {
-		quota, more := least, larger > 0
-		if more {
+		quota, getsExtra := minQuota, extraSlots > 0
+		if getsExtra {
 			quota++
 		}
 		for _, p := range members[i].Owned {
@@ -26,15 +27,15 @@ func AssignUniform(members []MemberSubscription, topics []TopicPartitions) []Own
 			owners[p] = Owner(i)
 			quota--
 		}
-		if quota > 0 && more && len(members)-i > larger { // a later one may need it to keep what it has
-			quota, more = quota-1, false
+		if quota > 0 && getsExtra && len(members)-i > extraSlots { // save the extra slot for a later member that may already own that many
+			quota, getsExtra = quota-1, false
 		}
-		if more {
-			larger--
+		if getsExtra {
+			extraSlots--
 		}
-		room[i] = quota
+		remainingQuota[i] = quota
 	}
-	for i, quota := range room {
+	for i, quota := range remainingQuota {
 		for range min(quota, len(free)) {
 			owners[free[0]] = Owner(i)
 			free = free[1:]
@@ -43,17 +44,17 @@ func AssignUniform(members []MemberSubscription, topics []TopicPartitions) []Own
 	return owners
 }
 
-// ofNobody are those of so many partitions that no member had.
-func ofNobody(members []MemberSubscription, partitions int) []int32 {
-	had := make([]bool, partitions)
+// unownedPartitions returns the partitions in [0, partitions) that no member owns.
+func unownedPartitions(members []MemberSubscription, partitions int) []int32 {
+	owned := make([]bool, partitions)
 	for i := range members {
 		for _, p := range members[i].Owned {
-			had[p] = true
+			owned[p] = true
 		}
 	}
 	var free []int32
-	for p := range had {
-		if !had[p] {
+	for p := range owned {
+		if !owned[p] {
 			free = append(free, int32(p))
 		}
 	}

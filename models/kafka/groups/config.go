@@ -2,9 +2,9 @@ package groups
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
-// GroupOf is what the coordinator of a scenario's group goes by. Releases before 4.3 have no
-// interval between assignments (KIP-1263).
-func GroupOf(g *scenario.Group, cluster *scenario.Cluster, topics []TopicPartitions) GroupConfig {
+// NewGroupConfig returns the coordinator's configuration for a scenario's group. Releases before
+// 4.3 have no minimum interval between assignments (KIP-1263).
+func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []TopicPartitions) GroupConfig {
 	c := GroupConfig{
 		InitialRebalanceDelay: cluster.Config.GroupInitialRebalance, AssignmentInterval: cluster.Config.ConsumerAssignment,
 		Protocol: g.Protocol, Assignor: g.Config.Assignor, Topics: topics,
@@ -15,8 +15,9 @@ func GroupOf(g *scenario.Group, cluster *scenario.Cluster, topics []TopicPartiti
 	return c
 }
 
-// MemberOf is what a member of it goes by, counted from 0.
-func MemberOf(g *scenario.Group, member int, topics []TopicPartitions) MemberConfig {
+// NewMemberConfig returns the configuration of a member of a scenario's group. Members are numbered
+// from 0.
+func NewMemberConfig(g *scenario.Group, member int, topics []TopicPartitions) MemberConfig {
 	c := &g.Config
 	return MemberConfig{
 		Member: MemberID(member), Client: g.Client, Protocol: g.Protocol, Assignor: c.Assignor,

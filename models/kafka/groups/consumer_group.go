@@ -7,89 +7,90 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A consumerGroup is a group under the consumer protocol of KIP-848 as its coordinator has it
-// (group-coordinator/.../modern/consumer/ConsumerGroup.java). Nobody waits for anybody: the
-// coordinator divides the partitions itself (the target), and brings each member nearer to its
-// share whenever that sends a heartbeat. A partition that moves is given to its new owner only
-// after the old one has said that it has given it up.
+// A consumerGroup is the coordinator's state for a group that uses the KIP-848 consumer protocol
+// (group-coordinator/.../modern/consumer/ConsumerGroup.java). There is no group-wide barrier: the
+// coordinator computes a target assignment itself and moves each member towards it on every
+// heartbeat. A partition that moves is assigned to its new owner only after the old owner has
+// acknowledged its revocation.
 //
-// All members have the same topics and the assignor of the group's config. Not modelled:
-// subscriptions by regular expression, racks, group.consumer.max.size.
+// All members subscribe to the same topics and use the assignor in the group's config. Regular
+// expression subscriptions, racks and group.consumer.max.size are not modelled.
 type consumerGroup struct {
 	consumerState
-	owners   []MemberKey       // by partition: who has it, or has not said that it has given it up
-	settled  int               // members that have reached the target
-	known    []TopicPartitions // what the coordinator's metadata has of each topic; nil: all
-	outgrown bool              // it has changed since the last heartbeat
+	owners          []MemberKey       // by partition: the owner, which stays until it acknowledges a revocation
+	reconciledCount int               // number of members that have reached the target assignment
+	knownPartitions []TopicPartitions // partitions per topic in the coordinator's metadata; nil means all
+	metadataChanged bool              // the next heartbeat must bump the group epoch
 
-	stored  consumerState    // what a new coordinator will read
-	storing []consumerRecord // on their way there, oldest first
-	arrived int              // how many of them have: their places are used again once all are there
+	stored         consumerState    // committed state that a new coordinator will load
+	pendingRecords []consumerRecord // records being written to the offsets topic, oldest first
+	committedCount int              // committed prefix of pendingRecords; the slice is reused once all are committed
 }
 
-// A consumerState is what the offsets topic holds of a group.
+// A consumerState is the part of a consumer-protocol group that is stored in the offsets topic.
 type consumerState struct {
-	epoch       Generation // counts what asks for another target: members that come and go, new partitions
-	targetEpoch Generation // the epoch that the target is for
+	epoch       Generation // group epoch; bumped when members join or leave and when partitions are added
+	targetEpoch Generation // group epoch for which target was computed
 	target      *Plan
-	assignedAt  sim.Time         // when the target was computed; Never: there is none
-	members     []consumerMember // ascending by key
+	assignedAt  sim.Time         // when target was computed; Never if there is none
+	members     []consumerMember // sorted by key
 }
 
-// A consumerMember is a member as its coordinator knows it (ConsumerGroupMember.java).
+// A consumerMember is the coordinator's state for one member (ConsumerGroupMember.java).
 type consumerMember struct {
-	key          MemberKey
-	static       bool
-	away         bool // a static one that has closed its client; its place is kept for a session
-	waits        bool // for partitions that others have not given up (UNRELEASED_PARTITIONS)
-	epoch        Generation
-	previous     Generation    // epoch before that
-	subscription *Subscription // as it joined
-	assigned     []int32       // ascending, never changed in place
-	revoking     []int32       // what it is to give up (UNREVOKED_PARTITIONS); the same
-	session      groupDeadline
-	revocation   groupDeadline
+	key              MemberKey
+	static           bool
+	leftTemporarily  bool // static member that closed its client; it stays in the group until its session expires
+	awaitsUnreleased bool // waiting for partitions that other members still own (UNRELEASED_PARTITIONS)
+	epoch            Generation
+	previousEpoch    Generation    // member epoch before the current one
+	subscription     *Subscription // subscription sent when the member joined
+	assigned         []int32       // sorted; never modified in place
+	revoking         []int32       // partitions to revoke (UNREVOKED_PARTITIONS); sorted, never modified in place
+	session          groupDeadline
+	revocation       groupDeadline
 }
 
 func newConsumerGroup(cfg *GroupConfig) consumerGroup {
 	c := consumerGroup{consumerState: consumerState{assignedAt: sim.Never}}
 	if cfg.Protocol == scenario.ConsumerProtocol {
-		c.owners = noOwners(cfg.Topics)
+		c.owners = newOwnerTable(cfg.Topics)
 	}
 	c.stored = c.consumerState
 	return c
 }
 
-func noOwners(topics []TopicPartitions) []MemberKey {
-	return slices.Repeat([]MemberKey{NoMember()}, len(unassigned(topics)))
+func newOwnerTable(topics []TopicPartitions) []MemberKey {
+	return slices.Repeat([]MemberKey{NoMember()}, len(newUnassignedOwners(topics)))
 }
 
-// reached is ModernGroupMember.isReconciledTo.
-func (m *consumerMember) reached(epoch Generation) bool {
-	return m.epoch == epoch && !m.waits && len(m.revoking) == 0 || m.away
+// isReconciledTo reports whether the member has reached its target assignment for epoch
+// (ModernGroupMember.isReconciledTo). A static member that left temporarily counts as reconciled.
+func (m *consumerMember) isReconciledTo(epoch Generation) bool {
+	return m.epoch == epoch && !m.awaitsUnreleased && len(m.revoking) == 0 || m.leftTemporarily
 }
 
 func (s *consumerState) find(key MemberKey) int {
 	if i := int(key.Member); i >= 0 && i < len(s.members) && s.members[i].key == key {
-		return i // as where all are there
+		return i // fast path: if no member is missing, the member number is the index
 	}
-	i, found := slices.BinarySearchFunc(s.members, key, compareConsumer)
+	i, found := slices.BinarySearchFunc(s.members, key, compareMemberToKey)
 	if !found {
 		return -1
 	}
 	return i
 }
 
-// findStatic is the index of the member that has an instance's place, or -1.
+// findStatic returns the index of the member for the given instance, or -1.
 func (s *consumerState) findStatic(instance MemberID) int {
 	return slices.IndexFunc(s.members, func(m consumerMember) bool { return m.key.Member == instance })
 }
 
-func compareConsumer(m consumerMember, key MemberKey) int { return m.key.compare(key) }
+func compareMemberToKey(m consumerMember, key MemberKey) int { return m.key.compare(key) }
 
-// put adds a member in order, or replaces it.
-func (s *consumerState) put(m consumerMember) int {
-	i, found := slices.BinarySearchFunc(s.members, m.key, compareConsumer)
+// putMember inserts or replaces a member, keeping the list sorted, and returns its index.
+func (s *consumerState) putMember(m consumerMember) int {
+	i, found := slices.BinarySearchFunc(s.members, m.key, compareMemberToKey)
 	if found {
 		s.members[i] = m
 	} else {
@@ -104,100 +105,103 @@ func (c *consumerGroup) state() GroupState {
 		return GroupEmpty
 	case c.epoch > c.targetEpoch:
 		return GroupAssigning
-	case c.settled < len(c.members):
+	case c.reconciledCount < len(c.members):
 		return GroupReconciling
 	}
 	return GroupStable
 }
 
-// OnTopics says how many partitions of each topic the coordinator's metadata has, which are the first
-// ones; the next heartbeat of any member has the others divided too. The caller does not change known
-// later. In the classic protocol the members look themselves.
-func (g *Group) OnTopics(known []TopicPartitions) {
-	g.consumer.known, g.consumer.outgrown = known, true
+// OnTopicMetadata sets the number of partitions of each topic in the coordinator's metadata; these
+// are always the lowest-numbered partitions. The next heartbeat from any member triggers a new
+// assignment. The caller must not modify known afterwards. In the classic protocol the members
+// detect new partitions themselves.
+func (g *Group) OnTopicMetadata(known []TopicPartitions) {
+	g.consumer.knownPartitions, g.consumer.metadataChanged = known, true
 }
 
 func (g *Group) onConsumerRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	switch {
 	case r.Kind == LeaveGroup:
 		out = g.onConsumerLeave(r, out)
-	case r.Assigned:
+	case r.IsConsumerProtocol:
 		out = g.onConsumerHeartbeat(now, r, out)
 	case r.Kind == JoinGroup:
 		out = g.onClassicJoin(now, r, out)
 	default:
 		out = g.onClassicRequest(now, r, out)
 	}
-	g.noteState()
+	g.updateState()
 	return out
 }
 
-// noteState is ConsumerGroup.maybeUpdateGroupState.
-func (g *Group) noteState() {
+// updateState recomputes the state of a consumer-protocol group
+// (ConsumerGroup.maybeUpdateGroupState).
+func (g *Group) updateState() {
 	c := &g.consumer
 	state := c.state()
 	if state != g.state {
-		g.transition(state)
+		g.transitionTo(state)
 	}
 }
 
-// onConsumerHeartbeat is GroupMetadataManager.consumerGroupHeartbeat.
+// onConsumerHeartbeat handles a ConsumerGroupHeartbeat request
+// (GroupMetadataManager.consumerGroupHeartbeat).
 func (g *Group) onConsumerHeartbeat(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	c := &g.consumer
-	i, joined, err := c.admit(r)
+	i, joined, err := c.getOrAddMember(r)
 	if err != NoGroupError {
-		return append(out, respond(r, err))
+		return append(out, newResponse(r, err))
 	}
 	m := &c.members[i]
 	before := m.assigned
-	moved, out := g.advance(now, i, r.Subscription, out)
-	answer := respond(r, NoGroupError)
-	answer.Response.Generation = m.epoch
+	changed, out := g.updateMemberAssignment(now, i, r.Subscription, out)
+	response := newResponse(r, NoGroupError)
+	response.Response.Generation = m.epoch
 	if r.Subscription != nil || !slices.Equal(before, m.assigned) {
-		answer.Response.Assignment = &Assignment{m.assigned}
+		response.Response.Assignment = &Assignment{m.assigned}
 	}
-	if joined || moved {
-		out = g.storeConsumer(consumerRecord{member: *m}, out)
-		answer.Version = g.lastVersion
+	if joined || changed {
+		out = g.storeConsumerRecord(consumerRecord{member: *m}, out)
+		response.Version = g.lastVersion
 	}
-	return append(out, answer)
+	return append(out, response)
 }
 
-// advance divides the partitions anew if that is due, brings member i nearer to its share and keeps its
-// session. It reports whether there is something to store.
-func (g *Group) advance(now sim.Time, i int, told *Subscription, out []GroupEffect) (changed bool, _ []GroupEffect) {
+// updateMemberAssignment recomputes the target assignment if it is due, reconciles member i towards
+// it and renews the member's session. It reports whether any state changed and must be stored.
+func (g *Group) updateMemberAssignment(now sim.Time, i int, reported *Subscription, out []GroupEffect) (changed bool, _ []GroupEffect) {
 	c := &g.consumer
-	if c.outgrown {
-		c.outgrown, changed = false, true
+	if c.metadataChanged {
+		c.metadataChanged, changed = false, true
 		c.epoch++
 	}
 	if c.epoch > c.targetEpoch && (c.assignedAt == sim.Never || now >= c.assignedAt.Add(g.cfg.AssignmentInterval)) {
-		g.assign(now)
+		g.updateTargetAssignment(now)
 		changed = true
 	}
 	m := &c.members[i]
-	if !m.reached(c.targetEpoch) && c.reconcile(m, told) {
+	if !m.isReconciledTo(c.targetEpoch) && c.reconcile(m, reported) {
 		changed = true
-		if m.reached(c.targetEpoch) {
-			c.settled++
+		if m.isReconciledTo(c.targetEpoch) {
+			c.reconciledCount++
 		}
-		out = m.limitRevocation(now, out)
+		out = m.updateRevocationTimeout(now, out)
 	}
-	return changed, armSession(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
+	return changed, setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
 }
 
-// admit finds the member that sends a heartbeat, or takes it in (getOrMaybeSubscribeDynamicConsumerGroupMember,
-// getOrMaybeSubscribeStaticConsumerGroupMember).
-func (c *consumerGroup) admit(r GroupRequest) (i int, joined bool, err GroupError) {
+// getOrAddMember returns the index of the member that sent r, adding it to the group if it is new
+// (getOrMaybeSubscribeDynamicConsumerGroupMember, getOrMaybeSubscribeStaticConsumerGroupMember).
+func (c *consumerGroup) getOrAddMember(r GroupRequest) (i int, joined bool, err GroupError) {
 	i = c.find(r.Key)
 	if r.Static {
-		place := c.findStatic(r.Key.Member)
+		staticIndex := c.findStatic(r.Key.Member)
 		switch {
-		case place >= 0 && r.Generation == 0 && r.Assigned && !c.members[place].away && !c.members[place].classic():
+		case staticIndex >= 0 && r.Generation == 0 && r.IsConsumerProtocol && !c.members[staticIndex].leftTemporarily && !c.members[staticIndex].usesClassicProtocol():
 			return 0, false, UnreleasedInstanceID
-		case place >= 0 && r.Generation == 0:
-			return c.replace(place, r), true, NoGroupError
-		case place >= 0 && place != i:
+		case staticIndex >= 0 && r.Generation == 0:
+			return c.replaceStaticMember(staticIndex, r), true, NoGroupError
+		case staticIndex >= 0 && staticIndex != i:
 			return 0, false, FencedInstanceID
 		}
 	}
@@ -205,91 +209,95 @@ func (c *consumerGroup) admit(r GroupRequest) (i int, joined bool, err GroupErro
 	case r.Generation > 0 && i < 0:
 		return 0, false, UnknownMemberID
 	case r.Generation > 0:
-		return i, false, c.members[i].validate(r)
+		return i, false, c.members[i].validateEpoch(r)
 	case i >= 0:
 		return i, false, NoGroupError
 	}
 	c.epoch++
-	return c.put(consumerMember{
+	return c.putMember(consumerMember{
 		key: r.Key, static: r.Static, subscription: r.Subscription, session: noDeadline(), revocation: noDeadline(),
 	}), true, NoGroupError
 }
 
-// validate is throwIfConsumerGroupMemberEpochIsInvalid: who has not heard of its last epoch may go on, as
-// long as it has nothing that is not its own.
-func (m *consumerMember) validate(r GroupRequest) GroupError {
-	late := r.Generation == m.previous && r.Subscription != nil && len(without(r.Subscription.Owned, m.assigned)) == 0
-	if r.Generation == m.epoch || r.Generation < m.epoch && late {
+// validateEpoch checks the member epoch in r (throwIfConsumerGroupMemberEpochIsInvalid). The
+// previous epoch is accepted, in case the member missed a response, as long as the member owns only
+// partitions that are still assigned to it.
+func (m *consumerMember) validateEpoch(r GroupRequest) GroupError {
+	missedEpochBump := r.Generation == m.previousEpoch && r.Subscription != nil && len(difference(r.Subscription.Owned, m.assigned)) == 0
+	if r.Generation == m.epoch || r.Generation < m.epoch && missedEpochBump {
 		return NoGroupError
 	}
 	return FencedMemberEpoch
 }
 
-// replace gives a static member that has come back its place, under its new id.
-func (c *consumerGroup) replace(place int, r GroupRequest) int {
-	m := c.members[place]
+// replaceStaticMember moves the state of a returning static member to its new member id, and
+// returns its new index.
+func (c *consumerGroup) replaceStaticMember(staticIndex int, r GroupRequest) int {
+	m := c.members[staticIndex]
 	former := m.key
-	c.drop(place)
-	m.key, m.away, m.epoch, m.previous = r.Key, false, 0, 0
+	c.removeMember(staticIndex)
+	m.key, m.leftTemporarily, m.epoch, m.previousEpoch = r.Key, false, 0, 0
 	m.subscription, m.session, m.revocation = r.Subscription, noDeadline(), noDeadline()
-	c.target = c.target.renamed(former, m.key)
+	c.target = c.target.withMemberRenamed(former, m.key)
 	for _, p := range m.assigned {
 		c.owners[p] = m.key
 	}
-	return c.put(m)
+	return c.putMember(m)
 }
 
-// drop takes a member out; what it had is free.
-func (c *consumerGroup) drop(i int) {
+// removeMember removes member i and releases its partitions.
+func (c *consumerGroup) removeMember(i int) {
 	m := &c.members[i]
-	if m.reached(c.targetEpoch) {
-		c.settled--
+	if m.isReconciledTo(c.targetEpoch) {
+		c.reconciledCount--
 	}
-	c.own(NoMember(), m.assigned)
-	c.own(NoMember(), m.revoking)
+	c.setOwner(NoMember(), m.assigned)
+	c.setOwner(NoMember(), m.revoking)
 	c.members = slices.Delete(c.members, i, i+1)
 }
 
-func (c *consumerGroup) own(key MemberKey, partitions []int32) {
+func (c *consumerGroup) setOwner(key MemberKey, partitions []int32) {
 	for _, p := range partitions {
 		c.owners[p] = key
 	}
 }
 
-// onConsumerLeave is consumerGroupLeave. A static member that closes its client keeps its place.
+// onConsumerLeave handles a member leaving a consumer-protocol group (consumerGroupLeave). A static
+// member that closes its client keeps its assignment.
 func (g *Group) onConsumerLeave(r GroupRequest, out []GroupEffect) []GroupEffect {
 	c := &g.consumer
 	i := c.find(r.Key)
 	if i < 0 {
-		return append(out, respond(r, UnknownMemberID))
+		return append(out, newResponse(r, UnknownMemberID))
 	}
 	if !r.Static {
-		out = g.expel(i, out)
+		out = g.fenceMember(i, out)
 	} else {
 		m := &c.members[i]
-		if !m.reached(c.targetEpoch) {
-			c.settled++
+		if !m.isReconciledTo(c.targetEpoch) {
+			c.reconciledCount++
 		}
-		c.own(NoMember(), m.revoking)
-		m.away, m.revoking = true, nil
+		c.setOwner(NoMember(), m.revoking)
+		m.leftTemporarily, m.revoking = true, nil
 		m.revocation.cancel()
-		out = g.storeConsumer(consumerRecord{member: *m}, out)
+		out = g.storeConsumerRecord(consumerRecord{member: *m}, out)
 	}
-	answer := respond(r, NoGroupError)
-	answer.Version = g.lastVersion
-	return append(out, answer)
+	response := newResponse(r, NoGroupError)
+	response.Version = g.lastVersion
+	return append(out, response)
 }
 
-// expel is consumerGroupFenceMember. The partitions go to others with the next heartbeat of one of them.
-func (g *Group) expel(i int, out []GroupEffect) []GroupEffect {
+// fenceMember removes member i and bumps the group epoch (consumerGroupFenceMember). Its partitions
+// are reassigned on the next heartbeat from another member.
+func (g *Group) fenceMember(i int, out []GroupEffect) []GroupEffect {
 	c := &g.consumer
-	record := consumerRecord{member: c.members[i], gone: true}
-	c.drop(i)
+	record := consumerRecord{member: c.members[i], isTombstone: true}
+	c.removeMember(i)
 	c.epoch++
-	return g.storeConsumer(record, out)
+	return g.storeConsumerRecord(record, out)
 }
 
-// onConsumerTimer ends a member's session, or its time to give partitions up.
+// onConsumerTimer fences a member whose session timeout or revocation timeout has expired.
 func (g *Group) onConsumerTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEffect {
 	i := g.consumer.find(t.Key)
 	if i < 0 {
@@ -299,18 +307,19 @@ func (g *Group) onConsumerTimer(now sim.Time, t GroupTimer, out []GroupEffect) [
 	if t.Kind == RevocationTimer {
 		deadline = &g.consumer.members[i].revocation
 	}
-	reached, again := deadline.fire(now, t.At)
+	reached, nextWake := deadline.fire(now, t.At)
 	if !reached {
-		return wakeAgain(t, again, out)
+		return rescheduleTimer(t, nextWake, out)
 	}
-	out = g.expel(i, out)
-	g.noteState()
+	out = g.fenceMember(i, out)
+	g.updateState()
 	return out
 }
 
-// onCommit is ConsumerGroup.validateOffsetCommit. An earlier epoch is good for partitions that the member
-// has had since (KIP-1251), and no client commits others.
-func (c *consumerGroup) onCommit(r GroupRequest) GroupError {
+// validateOffsetCommit checks an offset commit (ConsumerGroup.validateOffsetCommit). An older
+// member epoch is valid for partitions that the member has owned since that epoch (KIP-1251), and
+// clients never commit any others.
+func (c *consumerGroup) validateOffsetCommit(r GroupRequest) GroupError {
 	i := c.find(r.Key)
 	switch {
 	case r.Generation < 0 && len(c.members) == 0:
@@ -323,21 +332,22 @@ func (c *consumerGroup) onCommit(r GroupRequest) GroupError {
 	return NoGroupError
 }
 
-// limitRevocation begins or ends the time that a member has to give partitions up: the rebalance timeout
-// that it asked for.
-func (m *consumerMember) limitRevocation(now sim.Time, out []GroupEffect) []GroupEffect {
+// updateRevocationTimeout starts the member's rebalance timeout if it has partitions to revoke, and
+// cancels the timeout otherwise.
+func (m *consumerMember) updateRevocationTimeout(now sim.Time, out []GroupEffect) []GroupEffect {
 	if len(m.revoking) == 0 {
 		m.revocation.cancel()
 		return out
 	}
-	return m.limit(now, out)
+	return m.startRebalanceTimeout(now, out)
 }
 
-// limit gives a member its rebalance timeout from now, after which it is put out of the group.
-func (m *consumerMember) limit(now sim.Time, out []GroupEffect) []GroupEffect {
+// startRebalanceTimeout starts the member's rebalance timeout, after which it is removed from the
+// group.
+func (m *consumerMember) startRebalanceTimeout(now sim.Time, out []GroupEffect) []GroupEffect {
 	at := now.Add(m.subscription.RebalanceTimeout)
 	if !m.revocation.set(at) {
 		return out
 	}
-	return append(out, wake(RevocationTimer, m.key, at))
+	return append(out, newWakeEffect(RevocationTimer, m.key, at))
 }

@@ -7,69 +7,72 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// assign divides the partitions anew (GroupMetadataManager.maybeUpdateTargetAssignment,
-// TargetAssignmentBuilder). That is a rebalance, also where the next one comes before all have their share.
-func (g *Group) assign(now sim.Time) {
+// updateTargetAssignment computes a new target assignment
+// (GroupMetadataManager.maybeUpdateTargetAssignment, TargetAssignmentBuilder). Each new target
+// counts as a rebalance, even if it is replaced before all members have reached it.
+func (g *Group) updateTargetAssignment(now sim.Time) {
 	c := &g.consumer
-	c.target = g.cfg.target(&c.consumerState, c.known)
+	c.target = g.cfg.computeTarget(&c.consumerState, c.knownPartitions)
 	c.targetEpoch, c.assignedAt = c.epoch, now
-	c.countSettled()
-	g.completed++
+	c.recountReconciled()
+	g.completedRebalances++
 }
 
-func (c *GroupConfig) target(s *consumerState, known []TopicPartitions) *Plan {
+func (c *GroupConfig) computeTarget(s *consumerState, known []TopicPartitions) *Plan {
 	roster := &Roster{Members: make([]MemberSubscription, len(s.members))}
 	for i := range s.members {
 		m := &s.members[i]
 		roster.Members[i] = MemberSubscription{Key: m.key, Static: m.static, Owned: s.target.Owned(m.key)}
 	}
 	assignor := c.Assignor
-	if c.Protocol != scenario.ConsumerProtocol { // upgraded: the first of group.consumer.assignors, uniform
+	if c.Protocol != scenario.ConsumerProtocol { // an upgraded group uses uniform, the first of group.consumer.assignors
 		assignor = scenario.StickyAssignor
 	}
-	return division{assignor, scenario.ConsumerProtocol, c.Topics}.plan(known, roster)
+	return assignmentSpec{assignor, scenario.ConsumerProtocol, c.Topics}.assignKnown(known, roster)
 }
 
-func (c *consumerGroup) countSettled() {
-	c.settled = 0
+func (c *consumerGroup) recountReconciled() {
+	c.reconciledCount = 0
 	for i := range c.members {
-		if c.members[i].reached(c.targetEpoch) {
-			c.settled++
+		if c.members[i].isReconciledTo(c.targetEpoch) {
+			c.reconciledCount++
 		}
 	}
 }
 
-// reconcile brings a member as near to the target as the others let it (CurrentAssignmentBuilder.build),
-// and reports whether it is where it was. told has what the member says that it owns; nil: what it did.
-func (c *consumerGroup) reconcile(m *consumerMember, told *Subscription) (changed bool) {
-	if len(m.revoking) > 0 && keeps(told, m.revoking) {
+// reconcile moves m as close to its target assignment as other members' revocations allow
+// (CurrentAssignmentBuilder.build), and reports whether m changed. reported holds the partitions
+// that the member says it owns; nil means that they are unchanged.
+func (c *consumerGroup) reconcile(m *consumerMember, reported *Subscription) (changed bool) {
+	if len(m.revoking) > 0 && stillOwnsAny(reported, m.revoking) {
 		return false
 	}
-	share := c.target.Owned(m.key)
-	gone := without(m.assigned, share)
-	c.own(NoMember(), m.revoking)
-	if len(gone) > 0 && keeps(told, gone) {
-		m.assigned, m.revoking, m.waits = without(m.assigned, gone), gone, false
-		m.previous = m.epoch
+	target := c.target.Owned(m.key)
+	toRevoke := difference(m.assigned, target)
+	c.setOwner(NoMember(), m.revoking)
+	if len(toRevoke) > 0 && stillOwnsAny(reported, toRevoke) {
+		m.assigned, m.revoking, m.awaitsUnreleased = difference(m.assigned, toRevoke), toRevoke, false
+		m.previousEpoch = m.epoch
 		return true
 	}
-	c.own(NoMember(), gone)
-	has, waits := make([]int32, 0, len(share)), false
-	for _, p := range share {
+	c.setOwner(NoMember(), toRevoke)
+	assigned, unreleased := make([]int32, 0, len(target)), false
+	for _, p := range target {
 		if c.owners[p] == NoMember() || c.owners[p] == m.key {
-			has = append(has, p)
+			assigned = append(assigned, p)
 		} else {
-			waits = true
+			unreleased = true
 		}
 	}
-	c.own(m.key, has)
-	changed = m.epoch != c.targetEpoch || m.waits != waits || len(m.revoking) > 0 || !slices.Equal(m.assigned, has)
-	m.previous, m.epoch = m.epoch, c.targetEpoch
-	m.assigned, m.revoking, m.waits = has, nil, waits
+	c.setOwner(m.key, assigned)
+	changed = m.epoch != c.targetEpoch || m.awaitsUnreleased != unreleased || len(m.revoking) > 0 || !slices.Equal(m.assigned, assigned)
+	m.previousEpoch, m.epoch = m.epoch, c.targetEpoch
+	m.assigned, m.revoking, m.awaitsUnreleased = assigned, nil, unreleased
 	return changed
 }
 
-// keeps reports whether a member still has some of the partitions, for all that it has told.
-func keeps(told *Subscription, partitions []int32) bool {
-	return told == nil || len(without(partitions, told.Owned)) < len(partitions)
+// stillOwnsAny reports whether a member still owns any of the partitions according to its
+// heartbeat. A nil subscription means that nothing was revoked.
+func stillOwnsAny(reported *Subscription, partitions []int32) bool {
+	return reported == nil || len(difference(partitions, reported.Owned)) < len(partitions)
 }

@@ -2,40 +2,39 @@ package groups
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// A groupDeadline is an instant that is moved far more often than it is
-// reached. At most one wake-up is asked for at a time, and only an earlier
-// deadline asks for another: a heartbeat moves a session's end without a word to
-// the environment.
+// A groupDeadline is a lazy timer for a deadline that is moved far more often than it is reached.
+// It keeps one wake-up scheduled and requests another only if the deadline moves earlier, so a
+// heartbeat can extend a session without emitting an effect.
 type groupDeadline struct {
-	due   sim.Time // Never: nothing is awaited
-	armed sim.Time // the wake-up that counts; Never: none
+	due    sim.Time // Never if no deadline is set
+	wakeAt sim.Time // time of the valid scheduled wake-up; Never if none
 }
 
-func noDeadline() groupDeadline { return groupDeadline{due: sim.Never, armed: sim.Never} }
+func noDeadline() groupDeadline { return groupDeadline{due: sim.Never, wakeAt: sim.Never} }
 
-// set moves the deadline and reports whether a wake-up at that time must be
-// asked for.
+// set moves the deadline to at and reports whether the caller must schedule a wake-up for that
+// time.
 func (d *groupDeadline) set(at sim.Time) bool {
 	d.due = at
-	if d.armed <= at {
+	if d.wakeAt <= at {
 		return false
 	}
-	d.armed = at
+	d.wakeAt = at
 	return true
 }
 
-// cancel forgets the deadline; its wake-up will find nothing to do.
+// cancel clears the deadline. A wake-up that is already scheduled will do nothing.
 func (d *groupDeadline) cancel() { d.due = sim.Never }
 
-// fire takes the wake-up that was asked for at time at. It reports whether the
-// deadline is reached, and if not, when to be woken again (Never: not at all).
-func (d *groupDeadline) fire(now, at sim.Time) (reached bool, again sim.Time) {
-	if at != d.armed {
+// fire handles the wake-up that was scheduled for time at. It reports whether the deadline has been
+// reached and, if not, returns the time of the next wake-up to schedule, or Never.
+func (d *groupDeadline) fire(now, at sim.Time) (reached bool, nextWake sim.Time) {
+	if at != d.wakeAt {
 		return false, sim.Never
 	}
-	d.armed = sim.Never
+	d.wakeAt = sim.Never
 	if d.due > now {
-		d.armed = d.due
+		d.wakeAt = d.due
 		return false, d.due
 	}
 	d.due = sim.Never

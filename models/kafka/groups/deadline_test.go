@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// TestGroupDeadlineTwin: whatever is set and cancelled, a deadline is reached
-// exactly when a naive timer would fire, and the wake-ups under way stay few.
-func TestGroupDeadlineTwin(t *testing.T) {
+// For any sequence of set and cancel calls, a deadline is reached exactly when a naive timer would
+// fire, and few wake-ups are pending.
+func TestGroupDeadlineMatchesNaiveTimer(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	d := noDeadline()
 	due := sim.Never
@@ -22,7 +22,7 @@ func TestGroupDeadlineTwin(t *testing.T) {
 			}
 			wakes = append(wakes[:i], wakes[i+1:]...)
 			i--
-			fired, again := d.fire(now, now)
+			fired, nextWake := d.fire(now, now)
 			if fired {
 				if due != now {
 					t.Fatalf("reached at %d, due at %d", now, due)
@@ -30,8 +30,8 @@ func TestGroupDeadlineTwin(t *testing.T) {
 				due = sim.Never
 				reached++
 			}
-			if again != sim.Never {
-				wakes = append(wakes, again)
+			if nextWake != sim.Never {
+				wakes = append(wakes, nextWake)
 			}
 		}
 		if due <= now {
@@ -47,8 +47,8 @@ func TestGroupDeadlineTwin(t *testing.T) {
 				wakes = append(wakes, due)
 			}
 		}
-		// Each earlier deadline may leave one wake-up behind, and none of those asks
-		// for another.
+		// Each move to an earlier deadline may leave one stale wake-up behind, and stale wake-ups
+		// never schedule another.
 		if len(wakes) > 50 {
 			t.Fatalf("%d wake-ups under way at %d", len(wakes), now)
 		}

@@ -1,5 +1,4 @@
-// Package groups holds the two sides of a consumer group, its coordinator and its members, and
-// who gets which partitions.
+// Package groups models consumer groups: the coordinator, the members and the partition assignors.
 package groups
 
 import (
@@ -10,78 +9,76 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Group is the coordinator's side of one consumer group (group-coordinator/...
-// /GroupMetadataManager.java): under the classic protocol (classic/ClassicGroup.java),
-// or under the consumer protocol of KIP-848 (consumerGroup). Duties of the caller, in
-// order:
+// Group is the coordinator's side of one consumer group
+// (group-coordinator/.../GroupMetadataManager.java), under either the classic protocol
+// (classic/ClassicGroup.java) or the KIP-848 consumer protocol (see consumerGroup). The caller
+// must:
+//   - Call Load when a broker becomes the coordinator and has read the offsets partition; until
+//     then the group responds with NOT_COORDINATOR. If loading takes time, call BeginLoad when it
+//     starts.
+//   - Deliver each request with OnRequest, and each offset commit with OnCommit before its offsets
+//     are appended. Requests on one connection must be delivered in the order in which they were
+//     sent.
+//   - Process the effects of a call in order, before the next call. Send a GroupRespond on the
+//     connection of its request if that is still open; one with a Version must wait for that
+//     record. Schedule a GroupWake. Append the record of a GroupStore to the group's offsets
+//     partition with acks=all, and call OnStored when it is committed (a log commits in order), or
+//     with an error if it fails or exceeds offsets.commit.timeout.ms.
+//   - Call OnTimer at the time given by a GroupWake, or later if the broker was paused. Wake-ups
+//     never need to be cancelled: a stale one does nothing, and there is about one per member at
+//     most.
+//   - Call Unload when the broker loses leadership of the offsets partition, or Crash when its
+//     process dies. The next coordinator loads the same Group, which retains only its stored state.
 //
-//  1. Call Load when a broker becomes the coordinator and has read the offsets
-//     partition; until then the group answers NOT_COORDINATOR. Call BeginLoad at
-//     the start of that reading where it takes time.
-//  2. Deliver each request to the coordinator with OnRequest, an offset commit
-//     with OnCommit before its offsets are appended. Give requests of one
-//     connection in the order in which they were sent.
-//  3. Act on the effects of a call, in order, before the next call: send a
-//     GroupRespond to the instance that asked, on the connection of that request
-//     if it still stands; schedule a GroupWake; append the record of a GroupStore
-//     to the group's offsets partition with acks=all and call OnStored when it is
-//     committed (a log commits in order), or with the error when that fails or
-//     takes longer than offsets.commit.timeout.ms. A GroupRespond with a Version waits
-//     for that record.
-//  4. Call OnTimer at the time that a GroupWake names (later if the broker was
-//     frozen). Wake-ups need never be cancelled: one that is out of date does
-//     nothing, and there is at most about one for each member.
-//  5. Call Unload when the broker loses leadership of the offsets partition, or
-//     Crash when its process dies. The same Group then serves as the one that
-//     the next coordinator loads: what it keeps across is what was stored.
-//
-// All members subscribe to all of the group's topics. Not modelled: administrative
-// removal of members, group.max.size, deletion of groups, several assignors in
-// one group.
+// All members subscribe to all of the group's topics. Administrative removal of members,
+// group.max.size, group deletion and multiple assignors in one group are not modelled.
 type Group struct {
-	cfg      GroupConfig
-	hosting  groupHosting
-	state    GroupState
-	previous GroupState
+	cfg           GroupConfig
+	hosting       hostingState
+	state         GroupState
+	previousState GroupState
 
-	generation Generation
-	leader     MemberKey
-	members    []groupMember // ascending by key, each once
-	pending    []pendingMember
-	unjoined   int   // index of a member that had not joined when somebody looked
-	plan       *Plan // nil until the generation's leader has sent one
+	generation     Generation
+	leader         MemberKey
+	members        []groupMember // sorted by key, without duplicates
+	pendingMembers []pendingMember
+	unjoinedHint   int   // index of the member that the last check found not to have joined
+	plan           *Plan // nil until the generation's leader has sent its assignment
 
 	lastIncarnation Incarnation
 
-	join             groupDeadline // end of the join phase
-	sync             groupDeadline // end of the sync phase
-	initialDelay     time.Duration // of the running step of an initial rebalance
-	initialRemaining time.Duration // by which it may still be extended
-	initial          bool          // the join deadline is that of an initial rebalance
-	newMemberAdded   bool
+	joinDeadline       groupDeadline // end of the join phase
+	syncDeadline       groupDeadline // end of the sync phase
+	initialDelay       time.Duration // length of the current step of an initial rebalance
+	initialRemaining   time.Duration // time by which the initial rebalance may still be extended
+	isInitialRebalance bool          // joinDeadline belongs to an initial rebalance
+	newMemberAdded     bool
 
-	stored      *groupSnapshot // what a new coordinator will read
-	storing     []groupStore   // records under way, oldest first
-	lastVersion int32
+	stored        *groupSnapshot // committed state that a new coordinator will load
+	pendingWrites []pendingWrite // records being written to the offsets topic, oldest first
+	lastVersion   int32
 
-	completed int
+	completedRebalances int
 
-	consumer consumerGroup // instead of members and all that belongs to them
-	upgraded bool          // from the classic protocol to that
+	consumer consumerGroup // replaces members and the other classic state under the consumer protocol
+	upgraded bool          // converted from the classic protocol to the consumer protocol
 }
 
-// GroupConfig is what a Group is built from.
+// GroupConfig holds the settings of a Group.
 type GroupConfig struct {
 	// InitialRebalanceDelay is group.initial.rebalance.delay.ms, 0 or more.
 	InitialRebalanceDelay time.Duration
-	Protocol              scenario.Protocol // that it begins with; what follows is for the consumer protocol
+	Protocol              scenario.Protocol // initial protocol; the fields below apply only to the consumer protocol
 	Assignor              scenario.Assignor
 	AssignmentInterval    time.Duration     // group.consumer.assignment.interval.ms, 0 or more
-	Topics                []TopicPartitions // with those that come later
+	Topics                []TopicPartitions // partition counts, including partitions that are added later
 }
 
-// assigns reports whether the coordinator assigns partitions itself: in the consumer protocol.
-func (g *Group) assigns() bool { return g.upgraded || g.cfg.Protocol == scenario.ConsumerProtocol }
+// usesConsumerProtocol reports whether the group uses the consumer protocol, in which the
+// coordinator assigns the partitions.
+func (g *Group) usesConsumerProtocol() bool {
+	return g.upgraded || g.cfg.Protocol == scenario.ConsumerProtocol
+}
 
 // newMemberJoinTimeout is how long a new member may wait for the join phase to
 // end before its JoinGroup is failed (GroupCoordinatorConfig.java
@@ -91,19 +88,19 @@ const newMemberJoinTimeout = 5 * time.Minute
 // GroupState is a state of a group.
 type GroupState uint8
 
-// Group states (classic/ClassicGroupState.java, modern/consumer/ConsumerGroup.java). GroupDead is a group whose
-// coordinator is gone or still reading.
+// Group states (classic/ClassicGroupState.java, modern/consumer/ConsumerGroup.java). A group is
+// GroupDead while it has no coordinator or the coordinator is still loading.
 const (
 	GroupEmpty GroupState = iota + 1
 	GroupPreparingRebalance
 	GroupCompletingRebalance
 	GroupStable
 	GroupDead
-	GroupAssigning   // consumer protocol: there is a change for which partitions have not been assigned
-	GroupReconciling // consumer protocol: members give partitions up, and get them
+	GroupAssigning   // consumer protocol: the target assignment is out of date
+	GroupReconciling // consumer protocol: members are moving to the target assignment
 )
 
-// String is the state's name as Kafka's tools print it.
+// String returns the state's name as Kafka's tools print it.
 func (s GroupState) String() string {
 	switch s {
 	case GroupEmpty:
@@ -125,129 +122,129 @@ func (s GroupState) String() string {
 	}
 }
 
-// groupHosting says whether a broker serves the group.
-type groupHosting uint8
+// hostingState records whether a broker is serving the group as its coordinator.
+type hostingState uint8
 
 const (
-	notHosted groupHosting = iota
+	notHosted hostingState = iota
 	loadingGroup
 	hosted
 )
 
-// NewGroup returns a group that nobody coordinates yet and nobody has joined.
+// NewGroup returns a group with no coordinator and no members.
 func NewGroup(cfg GroupConfig) *Group {
 	if cfg.InitialRebalanceDelay < 0 {
 		panic(fmt.Sprintf("kafka: initial rebalance delay of %v", cfg.InitialRebalanceDelay))
 	}
 	return &Group{
-		cfg:        cfg,
-		state:      GroupDead,
-		previous:   GroupDead,
-		generation: 0,
-		leader:     NoMember(),
-		join:       noDeadline(),
-		sync:       noDeadline(),
-		consumer:   newConsumerGroup(&cfg),
+		cfg:           cfg,
+		state:         GroupDead,
+		previousState: GroupDead,
+		generation:    0,
+		leader:        NoMember(),
+		joinDeadline:  noDeadline(),
+		syncDeadline:  noDeadline(),
+		consumer:      newConsumerGroup(&cfg),
 	}
 }
 
-// GroupEffectKind is what a coordinator asks of its environment.
+// GroupEffectKind identifies an action that the caller must perform for the coordinator.
 type GroupEffectKind uint8
 
-// Kinds of effect, with the fields of GroupEffect that they use.
+// Kinds of GroupEffect. Each comment names the fields that the kind uses.
 const (
-	// GroupRespond: send Response, once the record of Version is committed if there is one.
+	// GroupRespond sends Response. If Version is set, it waits until that record is committed.
 	GroupRespond GroupEffectKind = iota + 1
-	// GroupStore: append a record of the group's Members members to its offsets
-	// partition; answer with OnStored and Version.
+	// GroupStore appends a record with MemberCount members to the group's offsets partition. The
+	// caller reports the result with OnStored and Version.
 	GroupStore
-	// GroupWake: call OnTimer with Timer at Timer.At.
+	// GroupWake schedules a call to OnTimer with Timer at Timer.At.
 	GroupWake
 )
 
-// A GroupEffect is something that a coordinator asks of its environment. Kind
-// says which of the other fields carry meaning.
+// A GroupEffect is an action that the caller must perform for the coordinator. Kind determines
+// which other fields are set.
 type GroupEffect struct {
-	Kind     GroupEffectKind
-	Version  int32
-	Members  int32
-	Timer    GroupTimer
-	Response GroupResponse
+	Kind        GroupEffectKind
+	Version     int32
+	MemberCount int32
+	Timer       GroupTimer
+	Response    GroupResponse
 }
 
-// GroupTimerKind is what a coordinator waits for.
+// GroupTimerKind identifies one of the coordinator's timeouts.
 type GroupTimerKind uint8
 
 // Timers of a group.
 const (
-	SessionTimer    GroupTimerKind = iota + 1 // of member Key
+	SessionTimer    GroupTimerKind = iota + 1 // session timeout of the member Key
 	JoinTimer                                 // end of the join phase
 	SyncTimer                                 // end of the sync phase
-	RevocationTimer                           // of member Key, in the consumer protocol
+	RevocationTimer                           // consumer protocol: revocation timeout of the member Key
 )
 
-// A GroupTimer names a wake-up.
+// A GroupTimer identifies a scheduled wake-up of the coordinator.
 type GroupTimer struct {
 	Kind GroupTimerKind
 	Key  MemberKey
 	At   sim.Time
 }
 
-// State is the group's state; GroupDead while nobody serves it.
+// State returns the group's state, which is GroupDead while it has no coordinator.
 func (g *Group) State() GroupState { return g.state }
 
-// Generation is the number of the last completed join phase, 0 before the first; in the
-// consumer protocol the group's epoch.
+// Generation returns the number of the last completed join phase, or 0 before the first. In the
+// consumer protocol it returns the group epoch.
 func (g *Group) Generation() Generation {
-	if g.assigns() {
+	if g.usesConsumerProtocol() {
 		return g.consumer.epoch
 	}
 	return g.generation
 }
 
-// Leader is the member that computes assignments, or NoMember.
+// Leader returns the member that computes assignments, or NoMember.
 func (g *Group) Leader() MemberKey { return g.leader }
 
-// Members is the number of members, those included that died and whose session
-// has not ended.
-func (g *Group) Members() int { return len(g.members) + len(g.consumer.members) }
+// MemberCount returns the number of members, including dead ones whose session has not expired.
+func (g *Group) MemberCount() int { return len(g.members) + len(g.consumer.members) }
 
-// Has reports whether a member belongs to the group under this id. Who carries a
-// generation's number need not: a generation is stored only with its assignment,
-// so that a coordinator that takes over before may give the same number out again,
-// to other members (GroupMetadataManager.java completeClassicGroupJoin appends
-// nothing for a group with members). Kafka tells them apart by member id
-// (classic/ClassicGroup.java validateMember).
-func (g *Group) Has(key MemberKey) bool { return g.find(key) >= 0 || g.consumer.find(key) >= 0 }
+// HasMember reports whether the group has a member with this id. A matching generation number does
+// not imply membership: a generation is stored only with its assignment, so a coordinator that
+// takes over before then may reuse the number for other members (GroupMetadataManager.java
+// completeClassicGroupJoin appends nothing for a group with members). Kafka distinguishes them by
+// member id (classic/ClassicGroup.java validateMember).
+func (g *Group) HasMember(key MemberKey) bool {
+	return g.findMember(key) >= 0 || g.consumer.find(key) >= 0
+}
 
-// Plan is the assignment of the current generation, or nil while there is none.
-// In GroupPreparingRebalance it is the one before. In the consumer protocol it is what
-// members are brought to.
-func (g *Group) Plan() *Plan {
-	if g.assigns() {
+// CurrentPlan returns the assignment of the current generation, or nil if there is none. In
+// GroupPreparingRebalance it returns the previous assignment, and in the consumer protocol the
+// target assignment.
+func (g *Group) CurrentPlan() *Plan {
+	if g.usesConsumerProtocol() {
 		return g.consumer.target
 	}
 	return g.plan
 }
 
-// Rebalances counts the completed ones: how often the group became stable
-// (Kafka's metric group-completed-rebalance-count), or in the consumer protocol got another target.
-func (g *Group) Rebalances() int { return g.completed }
+// RebalanceCount returns the number of completed rebalances: how often the group became stable
+// (Kafka's metric group-completed-rebalance-count) or, in the consumer protocol, got a new target
+// assignment.
+func (g *Group) RebalanceCount() int { return g.completedRebalances }
 
-// OnRequest handles a request other than an offset commit, and appends what
-// follows from it to out. It panics on an OffsetCommit, or a JoinGroup without a
-// subscription.
+// OnRequest handles any request other than an offset commit and appends the resulting effects to
+// out. It panics on an OffsetCommit, or on a JoinGroup without a subscription.
 func (g *Group) OnRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	if g.hosting != hosted {
-		return append(out, respond(r, g.absent(r)))
+		return append(out, newResponse(r, g.notServingError(r)))
 	}
-	if r.Assigned && !g.assigns() {
+	if r.IsConsumerProtocol && !g.usesConsumerProtocol() {
 		if r.Generation != 0 {
-			return append(out, respond(r, UnknownMemberID))
+			return append(out, newResponse(r, UnknownMemberID))
 		}
-		out = g.upgrade(now, out)
+		out = g.upgradeToConsumerProtocol(now, out)
 	}
-	if g.assigns() {
+	if g.usesConsumerProtocol() {
 		return g.onConsumerRequest(now, r, out)
 	}
 	switch r.Kind {
@@ -269,28 +266,28 @@ func (g *Group) OnRequest(now sim.Time, r GroupRequest, out []GroupEffect) []Gro
 	}
 }
 
-// absent is the error of a broker that does not serve the group. While it loads,
-// heartbeats succeed blindly (GroupCoordinatorService.java heartbeat).
-func (g *Group) absent(r GroupRequest) GroupError {
+// notServingError returns the error from a broker that is not serving the group. While the group is
+// loading, classic heartbeats succeed without validation (GroupCoordinatorService.java heartbeat).
+func (g *Group) notServingError(r GroupRequest) GroupError {
 	switch {
 	case g.hosting == notHosted:
 		return NotCoordinator
-	case r.Kind == GroupHeartbeat && !r.Assigned:
+	case r.Kind == GroupHeartbeat && !r.IsConsumerProtocol:
 		return NoGroupError
 	default:
 		return CoordinatorLoading
 	}
 }
 
-// respond is the answer to r with only an error in it.
-func respond(r GroupRequest, err GroupError) GroupEffect {
+// newResponse returns an effect that responds to r with only an error code.
+func newResponse(r GroupRequest, err GroupError) GroupEffect {
 	return GroupEffect{Kind: GroupRespond, Response: GroupResponse{
 		Kind: r.Kind, Error: err, Key: r.Key, Generation: NoGeneration, Leader: NoMember(), Sequence: r.Sequence,
 	}}
 }
 
-// validate is ClassicGroup.validateMember.
-func (g *Group) validate(r GroupRequest) GroupError {
+// validateMember checks the member id and instance id in r (ClassicGroup.validateMember).
+func (g *Group) validateMember(r GroupRequest) GroupError {
 	if r.Static {
 		i := g.findStatic(r.Key.Member)
 		if i < 0 {
@@ -300,15 +297,15 @@ func (g *Group) validate(r GroupRequest) GroupError {
 			return FencedInstanceID
 		}
 	}
-	if g.find(r.Key) < 0 {
+	if g.findMember(r.Key) < 0 {
 		return UnknownMemberID
 	}
 	return NoGroupError
 }
 
-// validateGeneration is validate and a check of the generation.
+// validateGeneration checks both the member and the generation in r.
 func (g *Group) validateGeneration(r GroupRequest) GroupError {
-	if err := g.validate(r); err != NoGroupError {
+	if err := g.validateMember(r); err != NoGroupError {
 		return err
 	}
 	if r.Generation != g.generation {
@@ -317,10 +314,10 @@ func (g *Group) validateGeneration(r GroupRequest) GroupError {
 	return NoGroupError
 }
 
-// onHeartbeat keeps a member's session and tells it of a rebalance.
+// onHeartbeat renews a member's session and notifies it of a rebalance in progress.
 func (g *Group) onHeartbeat(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	if err := g.validateGeneration(r); err != NoGroupError {
-		return append(out, respond(r, err))
+		return append(out, newResponse(r, err))
 	}
 	err := NoGroupError
 	switch g.state {
@@ -328,22 +325,21 @@ func (g *Group) onHeartbeat(now sim.Time, r GroupRequest, out []GroupEffect) []G
 		err = RebalanceInProgress
 	case GroupCompletingRebalance, GroupStable:
 	case GroupEmpty, GroupDead, GroupAssigning, GroupReconciling:
-		return append(out, respond(r, UnknownMemberID))
+		return append(out, newResponse(r, UnknownMemberID))
 	}
-	out = g.keepSession(now, g.find(r.Key), out)
-	return append(out, respond(r, err))
+	out = g.renewSession(now, g.findMember(r.Key), out)
+	return append(out, newResponse(r, err))
 }
 
-// OnCommit says whether an offset commit may be appended (NoGroupError), or with
-// which error it is refused. An accepted one keeps the member's session
-// (OffsetMetadataManager.java validateOffsetCommit). A consumer that does not
-// belong to the group may commit only while it is empty.
+// OnCommit returns NoGroupError if an offset commit may be appended, or the error with which it is
+// rejected. An accepted commit renews the member's session (OffsetMetadataManager.java
+// validateOffsetCommit). A consumer outside the group may commit only while the group is empty.
 func (g *Group) OnCommit(now sim.Time, r GroupRequest, out []GroupEffect) (GroupError, []GroupEffect) {
 	if g.hosting != hosted {
-		return g.absent(r), out
+		return g.notServingError(r), out
 	}
-	if g.assigns() {
-		return g.consumer.onCommit(r), out
+	if g.usesConsumerProtocol() {
+		return g.consumer.validateOffsetCommit(r), out
 	}
 	if r.Generation < 0 && g.state == GroupEmpty {
 		return NoGroupError, out
@@ -354,20 +350,20 @@ func (g *Group) OnCommit(now sim.Time, r GroupRequest, out []GroupEffect) (Group
 	if g.state == GroupCompletingRebalance {
 		return RebalanceInProgress, out
 	}
-	return NoGroupError, g.keepSession(now, g.find(r.Key), out)
+	return NoGroupError, g.renewSession(now, g.findMember(r.Key), out)
 }
 
-// onLeave removes a member at its own wish.
+// onLeave handles a LeaveGroup request.
 func (g *Group) onLeave(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	if i := g.findPending(r.Key); i >= 0 {
 		g.dropPending(i)
 	} else {
-		if err := g.validate(r); err != NoGroupError {
-			return append(out, respond(r, err))
+		if err := g.validateMember(r); err != NoGroupError {
+			return append(out, newResponse(r, err))
 		}
-		out = g.dismiss(g.find(r.Key), out)
+		out = g.evictMember(g.findMember(r.Key), out)
 	}
-	out = append(out, respond(r, NoGroupError))
+	out = append(out, newResponse(r, NoGroupError))
 	switch g.state {
 	case GroupStable, GroupCompletingRebalance:
 		return g.prepareRebalance(now, out)

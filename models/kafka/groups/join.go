@@ -2,10 +2,10 @@ package groups
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// onJoin is GroupMetadataManager.classicGroupJoinToClassicGroup.
+// onJoin handles a JoinGroup request (GroupMetadataManager.classicGroupJoinToClassicGroup).
 func (g *Group) onJoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	if len(g.members) > 0 && g.members[0].subscription.Protocol != r.Subscription.Protocol {
-		return append(out, respond(r, InconsistentGroupProtocol))
+		return append(out, newResponse(r, InconsistentGroupProtocol))
 	}
 	if r.Key.Incarnation != NoIncarnation {
 		return g.onRejoin(now, r, out)
@@ -15,67 +15,69 @@ func (g *Group) onJoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupE
 		return g.requireMemberID(now, r, key, out)
 	}
 	if i := g.findStatic(key.Member); i >= 0 {
-		return g.replaceStatic(now, r, i, key, out)
+		return g.replaceStaticMember(now, r, i, key, out)
 	}
 	return g.addMember(now, r, key, noDeadline(), out)
 }
 
-// requireMemberID sends a new dynamic member away with an id (KIP-394), so that
-// a lost answer does not leave a member behind that nobody is.
+// requireMemberID responds to a new dynamic member with MEMBER_ID_REQUIRED and an id to retry with
+// (KIP-394), so that a lost response does not leave an orphaned member in the group.
 func (g *Group) requireMemberID(now sim.Time, r GroupRequest, key MemberKey, out []GroupEffect) []GroupEffect {
-	g.pending = append(g.pending, pendingMember{key: key, session: noDeadline()})
-	p := &g.pending[len(g.pending)-1]
-	out = armSession(&p.session, key, now.Add(r.Subscription.SessionTimeout), out)
-	effect := respond(r, MemberIDRequired)
+	g.pendingMembers = append(g.pendingMembers, pendingMember{key: key, session: noDeadline()})
+	p := &g.pendingMembers[len(g.pendingMembers)-1]
+	out = setSessionDeadline(&p.session, key, now.Add(r.Subscription.SessionTimeout), out)
+	effect := newResponse(r, MemberIDRequired)
 	effect.Response.Key = key
 	return append(out, effect)
 }
 
-// onRejoin is classicGroupJoinExistingMember.
+// onRejoin handles a JoinGroup that carries a member id (classicGroupJoinExistingMember).
 func (g *Group) onRejoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
 	if i := g.findPending(r.Key); i >= 0 {
-		session := g.pending[i].session
+		session := g.pendingMembers[i].session
 		g.dropPending(i)
 		return g.addMember(now, r, r.Key, session, out)
 	}
-	if err := g.validate(r); err != NoGroupError {
-		return append(out, respond(r, err))
+	if err := g.validateMember(r); err != NoGroupError {
+		return append(out, newResponse(r, err))
 	}
-	i := g.find(r.Key)
-	same := g.members[i].subscription.matches(r.Subscription)
+	i := g.findMember(r.Key)
+	unchanged := g.members[i].subscription.matches(r.Subscription)
 	switch g.state {
 	case GroupPreparingRebalance:
 	case GroupCompletingRebalance:
-		// The answer to the first JoinGroup was lost.
-		if same {
-			return append(out, g.joined(i, r.Sequence))
+		// The member is retrying because the response to its first JoinGroup was lost.
+		if unchanged {
+			return append(out, g.joinResponse(i, r.Sequence))
 		}
 	case GroupStable:
-		// A leader may see a change that its metadata does not show.
-		if same && r.Key != g.leader {
-			return append(out, g.joined(i, r.Sequence))
+		// A leader's rejoin always triggers a rebalance, because it may have seen a change that its
+		// subscription does not show.
+		if unchanged && r.Key != g.leader {
+			return append(out, g.joinResponse(i, r.Sequence))
 		}
 	case GroupEmpty, GroupDead, GroupAssigning, GroupReconciling:
-		return append(out, respond(r, UnknownMemberID))
+		return append(out, newResponse(r, UnknownMemberID))
 	}
 	g.updateMember(i, r)
-	return g.rebalanceOrComplete(now, out)
+	return g.prepareRebalanceOrCompleteJoin(now, out)
 }
 
-// addMember takes a new member in and starts or continues a rebalance.
+// addMember adds a new member and starts or continues a rebalance.
 func (g *Group) addMember(now sim.Time, r GroupRequest, key MemberKey, session groupDeadline, out []GroupEffect) []GroupEffect {
-	if g.state == GroupPreparingRebalance && g.previous == GroupEmpty {
+	if g.state == GroupPreparingRebalance && g.previousState == GroupEmpty {
 		g.newMemberAdded = true
 	}
-	i := g.insert(groupMember{key: key, static: r.Static, isNew: true, session: session})
+	i := g.insertMember(groupMember{key: key, static: r.Static, isNew: true, session: session})
 	g.updateMember(i, r)
-	// Its connection is muted while the request is held, so that a death would go
-	// unseen; the session begins when the join phase ends.
-	out = armSession(&g.members[i].session, key, now.Add(newMemberJoinTimeout), out)
-	return g.rebalanceOrComplete(now, out)
+	// The member's connection is muted while its request is held, so a crash would go unnoticed.
+	// Its regular session starts when the join phase ends.
+	out = setSessionDeadline(&g.members[i].session, key, now.Add(newMemberJoinTimeout), out)
+	return g.prepareRebalanceOrCompleteJoin(now, out)
 }
 
-// updateMember stores what a JoinGroup says and holds it.
+// updateMember stores the subscription of a JoinGroup and holds the request until the join phase
+// ends.
 func (g *Group) updateMember(i int, r GroupRequest) {
 	m := &g.members[i]
 	m.subscription = r.Subscription
@@ -83,21 +85,21 @@ func (g *Group) updateMember(i int, r GroupRequest) {
 	m.joinSequence = r.Sequence
 }
 
-// replaceStatic is updateStaticMemberThenRebalanceOrCompleteJoin: a static
-// instance came back. While the group is stable it takes its place without a
-// rebalance, once the new member id is stored.
-func (g *Group) replaceStatic(now sim.Time, r GroupRequest, i int, key MemberKey, out []GroupEffect) []GroupEffect {
+// replaceStaticMember handles a static instance that rejoins after a restart
+// (updateStaticMemberThenRebalanceOrCompleteJoin). In a stable group it resumes its assignment
+// without a rebalance, once its new member id is stored.
+func (g *Group) replaceStaticMember(now sim.Time, r GroupRequest, i int, key MemberKey, out []GroupEffect) []GroupEffect {
 	former := g.members[i]
-	out = g.answerJoin(i, FencedInstanceID, out)
-	out = g.answerSync(i, FencedInstanceID, out)
-	i = g.rename(i, key)
-	out = g.keepSession(now, i, out)
+	out = g.failPendingJoin(i, FencedInstanceID, out)
+	out = g.completePendingSync(i, FencedInstanceID, out)
+	i = g.changeMemberKey(i, key)
+	out = g.renewSession(now, i, out)
 	g.updateMember(i, r)
 	switch g.state {
 	case GroupStable:
-		return g.store(groupStore{kind: storeStatic, key: key, former: former}, out)
+		return g.storeSnapshot(pendingWrite{kind: storeStatic, key: key, previousMember: former}, out)
 	case GroupCompletingRebalance:
-		// The leader may already have been told of the former member id.
+		// The leader may already be computing an assignment with the old member id.
 		return g.prepareRebalance(now, out)
 	case GroupPreparingRebalance:
 		return g.maybeCompleteJoin(now, out)
@@ -107,31 +109,31 @@ func (g *Group) replaceStatic(now sim.Time, r GroupRequest, i int, key MemberKey
 	return out
 }
 
-// rename gives member i another key, and its place as leader and in the plan
-// with it. The new life has its own session.
-func (g *Group) rename(i int, key MemberKey) int {
+// changeMemberKey gives member i a new key and returns its new index. Its leadership and assignment
+// carry over, but its session does not.
+func (g *Group) changeMemberKey(i int, key MemberKey) int {
 	m := g.members[i]
 	former := m.key
 	m.key, m.session = key, noDeadline()
 	m.isNew, m.pendingSync = false, false
-	leads := g.leader == former
-	g.remove(i)
-	i = g.insert(m)
-	if leads {
+	wasLeader := g.leader == former
+	g.removeMember(i)
+	i = g.insertMember(m)
+	if wasLeader {
 		g.leader = key
 	}
-	g.plan = g.plan.renamed(former, key)
+	g.plan = g.plan.withMemberRenamed(former, key)
 	return i
 }
 
-// joined is the answer to a JoinGroup of this generation.
-func (g *Group) joined(i int, sequence uint32) GroupEffect {
+// joinResponse returns the successful JoinGroup response for member i in the current generation.
+func (g *Group) joinResponse(i int, sequence uint32) GroupEffect {
 	m := &g.members[i]
-	effect := respond(GroupRequest{Kind: JoinGroup, Key: m.key, Sequence: sequence}, NoGroupError)
+	effect := newResponse(GroupRequest{Kind: JoinGroup, Key: m.key, Sequence: sequence}, NoGroupError)
 	effect.Response.Generation = g.generation
 	effect.Response.Leader = g.leader
 	if g.leader == m.key {
-		effect.Response.Roster = g.roster()
+		effect.Response.Roster = g.newRoster()
 	}
 	return effect
 }

@@ -8,113 +8,107 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Member is the client's side of the group protocols, of one consumer instance. In
-// the classic one it is the Java client (clients/.../consumer/internals/
-// AbstractCoordinator.java, ConsumerCoordinator.java, Heartbeat.java) or kgo
-// (pkg/kgo/consumer_group.go); for the other see member_consumer.go. Duties of the
-// caller, in order:
+// Member is the client side of the group protocols for one consumer instance. For the classic
+// protocol it models the Java client (clients/.../consumer/internals/AbstractCoordinator.java,
+// ConsumerCoordinator.java, Heartbeat.java) or kgo (pkg/kgo/consumer_group.go); for the consumer
+// protocol see member_consumer.go. The caller must:
+//   - Call Start when the process starts, Crash when it dies, and OnClose when the application
+//     closes the client. A paused process receives no input; deliver the backlog when it resumes.
+//   - Process the effects of a call in order, before the next call.
+//   - Call OnPoll when the application enters poll, and OnProcessing when poll returns records. A
+//     Java member joins, revokes and applies assignments only inside poll, and does so immediately
+//     if it is waiting there for records. kgo's group loop runs independently and ignores these
+//     calls.
+//   - Call OnRevoked when a CommitBeforeRevoke is done: the commit was answered or abandoned, and
+//     the application has dealt with the records it holds. Call it immediately if there is nothing
+//     to commit. Both clients wait at most their rebalance timeout and then continue.
+//   - Deliver each coordinator response with OnResponse; stale responses are ignored. Call
+//     OnDisconnect when the connection to the coordinator breaks or a request exceeds
+//     RequestTimeout, and OnRequestFailed if a kgo client then abandons the request.
+//   - Send offset commits with the identity returned by CommitRequest, and report their responses
+//     with OnCommitResponse.
+//   - Call OnWake at the time given by a WakeMember. Wake-ups never need to be cancelled.
 //
-//  1. Call Start when the process starts, Crash when it dies, OnClose when the
-//     application closes the client. A frozen process takes no input; give it all
-//     that has piled up when it thaws.
-//  2. Act on the effects of a call, in order, before the next call.
-//  3. Call OnPoll when the application enters poll, and OnProcessing when poll
-//     has returned records to it. A Java member joins, revokes and takes over
-//     assignments only in between; one that waits in poll for records acts at
-//     once. kgo's group loop runs on its own: for it these calls do nothing.
-//  4. Call OnRevoked when a CommitBeforeRevoke is done: its commit answered or
-//     given up, records in hand dealt with as the application would. With nothing
-//     to commit call it at once. A Java member waits for its rebalance timeout
-//     (kgo: too), then goes on.
-//  5. Deliver each answer of the coordinator with OnResponse; an answer that is
-//     out of date does nothing. Call OnDisconnect when the connection to the
-//     coordinator breaks or a request exceeds RequestTimeout.
-//     A kgo client that then gives the request up says so with OnRequestFailed.
-//  6. Send offset commits with the identity that CommitRequest gives, and tell
-//     of their answers with OnCommitResponse.
-//  7. Call OnWake at the time that a WakeMember names. Wake-ups need never be
-//     cancelled.
-//
-// Not modelled: a change of a member's topics, and jitter of retry back-offs,
-// which would need a draw.
+// Changes to a member's topics are not modelled, nor is retry backoff jitter, which would need a
+// random draw.
 type Member struct {
 	cfg        MemberConfig
 	state      MemberState
 	key        MemberKey
 	generation Generation
-	joined     sim.Time // when it last took over the assignment of a generation
+	joinedAt   sim.Time // when the member last applied a generation's assignment
 
-	owned []int32 // what it may consume; never changed in place
+	owned []int32 // partitions that the member may consume; never modified in place
 
-	known    []TopicPartitions // what its metadata has of each topic; nil: all of cfg.Topics
-	assigned []TopicPartitions // what it has assigned as the leader of its generation
+	knownPartitions    []TopicPartitions // partitions per topic in the client's metadata; nil means all of cfg.Topics
+	assignmentSnapshot []TopicPartitions // value of knownPartitions when the leader computed the assignment
 
-	previous           []int32 // Java's sticky assignor: the last assignment
+	previousAssignment []int32 // last assignment, remembered by Java's sticky assignor
 	previousGeneration Generation
 
-	plan   *Plan       // received and not taken over yet
-	target *Assignment // the same in the consumer protocol, and after that; nil: none since it joined
-	synced bool        // plan or target is such
-	next   []int32     // the assignment that follows the revocation under way (classic: kgo)
-	place  *Assignment // what it has when it starts (Group.Settle); nil: nothing
+	plan                 *Plan       // classic protocol: assignment received but not yet applied
+	target               *Assignment // consumer protocol: latest assignment received; nil if none since joining
+	hasPendingAssignment bool        // plan or target has been received but not yet applied
+	nextAssignment       []int32     // assignment to apply after the current revocation (classic protocol: kgo only)
+	initialAssignment    *Assignment // assignment at startup, set by Group.InitStable; nil if none
 
-	held    GroupResponse // Java: an answer that nobody reads before the next poll
-	holding bool
+	heldResponse    GroupResponse // Java: response that stays unread until the next poll
+	hasHeldResponse bool
 
-	sequence uint32 // of the last request
-	deaf     uint32 // answers up to this one are lost
-	born     uint32 // the last request before this generation
-	joinSeq  uint32 // of the JoinGroup under way, or 0
-	syncSeq  uint32 // of the SyncGroup under way, or 0
-	beatSeq  uint32 // of the last heartbeat under way, or 0
-	resend   bool   // kgo: the JoinGroup or SyncGroup under way must be sent again
-	sending  *Plan  // what the SyncGroup under way carries
+	sequence           uint32 // sequence number of the last request
+	lastAbandonedSeq   uint32 // responses up to this sequence number are ignored
+	generationStartSeq uint32 // sequence number of the last request before this generation
+	joinSeq            uint32 // sequence number of the JoinGroup in flight, or 0
+	syncSeq            uint32 // sequence number of the SyncGroup in flight, or 0
+	heartbeatSeq       uint32 // sequence number of the last heartbeat in flight, or 0
+	needsResend        bool   // kgo: the JoinGroup or SyncGroup in flight must be sent again
+	syncPlan           *Plan  // assignment carried by the SyncGroup in flight
 
-	coordinator bool // known and connected
-	looking     bool // FindCoordinator asked for
-	polling     bool
-	rejoin      bool // rejoinNeeded
-	prepare     bool // needsJoinPrepare
-	closing     bool
-	tells       bool // consumer protocol: the next heartbeat says what it has
-	broken      bool // kgo: the session failed while it revoked
-	awaiting    revocation
+	hasCoordinator     bool // the coordinator is known and connected
+	findingCoordinator bool // a FindCoordinator lookup is in progress
+	polling            bool
+	rejoinNeeded       bool // the member must send a JoinGroup
+	needsJoinPrepare   bool // prepareJoin must run before the next JoinGroup
+	closing            bool
+	mustReportOwned    bool // consumer protocol: the next heartbeat lists the owned partitions
+	sessionFailed      bool // kgo: the session failed during a revocation
+	pendingRevocation  revocationKind
 
-	failures    int      // kgo: sessions in a row that broke
-	retries     int      // in a row, of heartbeats (kgo: of any request)
-	sentAt      sim.Time // kgo: when the request under way was first sent; consumer protocol: the last heartbeat
-	retryAt     sim.Time // no JoinGroup or SyncGroup before it
-	beatAt      sim.Time
-	fastBeatAt  sim.Time // kgo, cooperative: one early heartbeat
-	sessionEnds sim.Time // Java: without an answer the coordinator is taken for lost
-	pollEnds    sim.Time // Java: max.poll.interval.ms
-	prepareEnds sim.Time // of the revocation under way
-	givesUpAt   sim.Time // kgo: end of retries of a request
-	armed       sim.Time // the wake-up asked for
-	leads       bool
-	stale       bool // kgo: the group removed it, and it still has the partitions that it owned before
+	sessionFailures    int      // kgo: consecutive failed sessions
+	retries            int      // consecutive retries of a heartbeat (kgo: of any request)
+	sentAt             sim.Time // kgo: first send of the request in flight; consumer protocol: send of the last heartbeat
+	retryAt            sim.Time // earliest time for the next JoinGroup or SyncGroup
+	nextHeartbeatAt    sim.Time
+	earlyHeartbeatAt   sim.Time // cooperative kgo: time of the session's one early heartbeat
+	sessionDeadline    sim.Time // Java: the coordinator is considered lost if it has not responded by then
+	pollDeadline       sim.Time // Java: when max.poll.interval.ms expires
+	revocationDeadline sim.Time // when the current revocation times out
+	retryDeadline      sim.Time // kgo: when the client stops retrying a request
+	wakeAt             sim.Time // time of the scheduled wake-up
+	isLeader           bool
+	staleAssignment    bool // kgo: removed from the group but still holding its old partitions
 }
 
-// revocation is what OnRevoked continues.
-type revocation uint8
+// revocationKind records why a revocation was started, which determines what OnRevoked does next.
+type revocationKind uint8
 
 const (
-	noRevocation revocation = iota
+	noRevocation revocationKind = iota
 	revokeBeforeJoin
-	revokeAfterSync   // kgo
-	revokeToReconcile // consumer protocol
+	revokeAfterSync   // kgo: revoking partitions missing from the SyncGroup assignment
+	revokeToReconcile // consumer protocol: moving to a new assignment
 	revokeToClose
 )
 
-// MemberConfig is what a Member is built from. Durations are positive.
+// MemberConfig holds the settings of a Member. All durations must be positive.
 type MemberConfig struct {
 	Member            MemberID
 	Client            scenario.Client
 	Protocol          scenario.Protocol
 	Assignor          scenario.Assignor // Cooperative needs StickyAssignor
-	Static            bool              // group.instance.id given
+	Static            bool              // group.instance.id is set
 	StaysOnClose      bool              // internal.leave.group.on.close: false
-	Topics            []TopicPartitions // of the group, with those that come later; the caller does not change it
+	Topics            []TopicPartitions // partition counts, including partitions added later; must not be modified
 	SessionTimeout    time.Duration     // session.timeout.ms
 	HeartbeatInterval time.Duration     // heartbeat.interval.ms, below SessionTimeout
 	MaxPollInterval   time.Duration     // max.poll.interval.ms; Forever for kgo
@@ -146,96 +140,98 @@ func NewMember(cfg MemberConfig) *Member {
 	return m
 }
 
-// State is the member's state.
+// State returns the member's state.
 func (m *Member) State() MemberState { return m.state }
 
-// Key is the member id that it goes by.
+// Key returns the member's current member id.
 func (m *Member) Key() MemberKey { return m.key }
 
-// Generation is the one that it is in, or NoGeneration.
+// Generation returns the member's current generation, or NoGeneration.
 func (m *Member) Generation() Generation { return m.generation }
 
-// Joined is when a rebalance of the classic protocol last ended for the member; 0: never.
-func (m *Member) Joined() sim.Time { return m.joined }
+// JoinedAt returns when the member last completed a classic-protocol rebalance, or 0 if it never
+// has.
+func (m *Member) JoinedAt() sim.Time { return m.joinedAt }
 
-// Owned is the partitions that it may consume, ascending. The slice is not
-// changed later.
+// Owned returns the partitions that the member may consume, in ascending order. The slice is never
+// modified afterwards.
 func (m *Member) Owned() []int32 { return m.owned }
 
 // HasStaleAssignment reports whether other members may own some of its partitions. When JoinGroup fails with
 // UNKNOWN_MEMBER_ID, a cooperative kgo member keeps its partitions until it has revoked them after the next SyncGroup
 // (consumer_group.go handleJoinResp; group_balancer.go AdjustCooperative).
-func (m *Member) HasStaleAssignment() bool { return m.stale }
+func (m *Member) HasStaleAssignment() bool { return m.staleAssignment }
 
-// AtRest reports whether it has its assignment, and will do nothing but send heartbeats
-// until somebody else changes the group.
-func (m *Member) AtRest() bool {
-	return m.state == MemberStable && m.coordinator && !m.rejoin && !m.closing &&
-		m.awaiting == noRevocation && m.joinSeq == 0 && m.syncSeq == 0 && !m.synced && !m.tells
+// IsIdle reports whether the member has its assignment and will only send heartbeats until
+// something else changes the group.
+func (m *Member) IsIdle() bool {
+	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.closing &&
+		m.pendingRevocation == noRevocation && m.joinSeq == 0 && m.syncSeq == 0 && !m.hasPendingAssignment && !m.mustReportOwned
 }
 
-// Leads reports whether it is the leader of its generation.
-func (m *Member) Leads() bool { return m.leads }
+// IsLeader reports whether the member is the leader of its generation.
+func (m *Member) IsLeader() bool { return m.isLeader }
 
-// kgo reports whose habits it has.
-func (c *MemberConfig) kgo() bool { return c.Client == scenario.FranzGo }
+// isKgo reports whether the client is franz-go (kgo) rather than Java.
+func (c *MemberConfig) isKgo() bool { return c.Client == scenario.FranzGo }
 
-func (c *MemberConfig) cooperative() bool { return c.Protocol == scenario.Cooperative }
+func (c *MemberConfig) isCooperative() bool { return c.Protocol == scenario.Cooperative }
 
-// running reports whether its process takes part in the group.
-func (m *Member) running() bool {
+// isRunning reports whether the member has started and has not left the group or been fenced.
+func (m *Member) isRunning() bool {
 	return m.state != MemberDown && m.state != MemberLeft && m.state != MemberFenced
 }
 
-// RequestTimeout is how long the client waits for the answer to a request. A
-// JoinGroup may be held for the rebalance timeout: Java then adds 5 s
-// (AbstractCoordinator.java JOIN_GROUP_TIMEOUT_LAPSE), kgo its overhead; kgo
-// waits for a SyncGroup for the rebalance timeout (client.go connTimeouter).
+// RequestTimeout returns how long the client waits for the response to a request. A JoinGroup may
+// be held for the rebalance timeout, to which Java adds 5 s (AbstractCoordinator.java
+// JOIN_GROUP_TIMEOUT_LAPSE) and kgo adds its overhead. kgo waits the rebalance timeout for a
+// SyncGroup (client.go connTimeouter).
 func (m *Member) RequestTimeout(kind GroupRequestKind) time.Duration {
 	switch {
-	case kind == JoinGroup && m.cfg.kgo():
+	case kind == JoinGroup && m.cfg.isKgo():
 		return m.cfg.RebalanceTimeout + m.cfg.RequestTimeout
 	case kind == JoinGroup:
 		return max(m.cfg.RequestTimeout, m.cfg.RebalanceTimeout+5*time.Second)
-	case kind == SyncGroup && m.cfg.kgo():
+	case kind == SyncGroup && m.cfg.isKgo():
 		return m.cfg.RebalanceTimeout
 	default:
 		return m.cfg.RequestTimeout
 	}
 }
 
-// Crash forgets everything but the numbering of requests: the process died, or
-// never ran.
+// Crash resets the member to the state of a process that died or never ran. Request sequence
+// numbers continue, so that old responses are ignored.
 func (m *Member) Crash() {
 	*m = Member{
 		cfg:                m.cfg,
-		known:              m.known,
-		place:              m.place,
+		knownPartitions:    m.knownPartitions,
+		initialAssignment:  m.initialAssignment,
 		sequence:           m.sequence,
-		deaf:               m.sequence,
+		lastAbandonedSeq:   m.sequence,
 		key:                MemberKey{Member: m.cfg.Member},
 		generation:         NoGeneration,
 		previousGeneration: NoGeneration,
-		beatAt:             sim.Never,
-		fastBeatAt:         sim.Never,
-		sessionEnds:        sim.Never,
-		pollEnds:           sim.Never,
-		prepareEnds:        sim.Never,
-		givesUpAt:          sim.Never,
-		armed:              sim.Never,
+		nextHeartbeatAt:    sim.Never,
+		earlyHeartbeatAt:   sim.Never,
+		sessionDeadline:    sim.Never,
+		pollDeadline:       sim.Never,
+		revocationDeadline: sim.Never,
+		retryDeadline:      sim.Never,
+		wakeAt:             sim.Never,
 	}
 }
 
-// Start begins a process that wants to join. It panics if one is running.
+// Start starts the member's process, which then joins the group. It panics if the process is
+// already running.
 func (m *Member) Start(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.running() {
+	if m.isRunning() {
 		panic("kafka: a group member starts twice")
 	}
 	m.Crash()
 	m.state = MemberUnjoined
-	if m.cfg.assigned() {
-		return m.enter(now, out)
+	if m.cfg.usesConsumerProtocol() {
+		return m.startConsumerProtocol(now, out)
 	}
-	m.rejoin = true
-	return m.settle(now, out)
+	m.rejoinNeeded = true
+	return m.advance(now, out)
 }

@@ -8,170 +8,175 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// In the consumer protocol a member hears of its partitions in the answers to its heartbeats. It
-// takes an assignment over (commit, give up, begin) and says so with a heartbeat that does not wait
-// for the interval. Java's client does that inside poll, and all else in a thread of its own
-// (AbstractMembershipManager.java, AbstractHeartbeatRequestManager.java, ConsumerMembershipManager.java);
-// kgo's at any time (consumer_group_848.go).
+// In the consumer protocol a member receives its partitions in heartbeat responses. It applies an
+// assignment (commit, revoke, start fetching) and acknowledges it with an immediate heartbeat. The
+// Java client applies assignments inside poll and does everything else in a background thread
+// (AbstractMembershipManager.java, AbstractHeartbeatRequestManager.java,
+// ConsumerMembershipManager.java). kgo applies them at any time (consumer_group_848.go).
 
-// assigned reports whether the coordinator assigns the partitions.
-func (c *MemberConfig) assigned() bool { return c.Protocol == scenario.ConsumerProtocol }
+// usesConsumerProtocol reports whether the member uses the KIP-848 consumer protocol.
+func (c *MemberConfig) usesConsumerProtocol() bool { return c.Protocol == scenario.ConsumerProtocol }
 
-// nextKey is the id of the member's next life, which it makes itself.
+// nextKey returns the member id for the next incarnation. In the consumer protocol the client
+// generates its own id.
 func (m *Member) nextKey() MemberKey {
 	return MemberKey{Member: m.cfg.Member, Incarnation: Incarnation(m.sequence + 1)}
 }
 
-// Migrate gives an instance whose process does not run the settings of the consumer protocol.
+// Migrate switches a stopped instance to the consumer protocol with the settings in cfg.
 func (m *Member) Migrate(cfg MemberConfig) {
-	const apart = 1_000_000 // ids that it makes itself from those that coordinators gave it
-	if !m.cfg.assigned() {
+	const idGap = 1_000_000 // keeps client-generated ids distinct from coordinator-assigned ids
+	if !m.cfg.usesConsumerProtocol() {
 		m.cfg = cfg
-		m.sequence += apart
+		m.sequence += idGap
 	}
 }
 
-// enter begins a process: in the place that the member has had for long (Group.Settle), or
-// outside of the group. Java joins at the first poll.
-func (m *Member) enter(now sim.Time, out []MemberEffect) []MemberEffect {
+// startConsumerProtocol starts the process, either as an established member (see Group.InitStable)
+// or outside the group. A Java client outside the group joins on its first poll.
+func (m *Member) startConsumerProtocol(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.key = m.nextKey()
-	if m.place == nil {
-		m.rejoin = m.cfg.kgo()
-		return m.settle(now, out)
+	if m.initialAssignment == nil {
+		m.rejoinNeeded = m.cfg.isKgo()
+		return m.advance(now, out)
 	}
-	m.state, m.generation, m.rejoin = MemberStable, 1, false
-	m.target = m.place
-	m.place = nil
-	m.sentAt, m.beatAt = now, now.Add(m.cfg.HeartbeatInterval)
-	out = m.change(m.target.Partitions, out)
-	return m.settle(now, out)
+	m.state, m.generation, m.rejoinNeeded = MemberStable, 1, false
+	m.target = m.initialAssignment
+	m.initialAssignment = nil
+	m.sentAt, m.nextHeartbeatAt = now, now.Add(m.cfg.HeartbeatInterval)
+	out = m.setOwned(m.target.Partitions, out)
+	return m.advance(now, out)
 }
 
-// takeAssignment is AbstractMembershipManager.maybeReconcile. Java commits whatever changes, kgo
-// before it gives something up.
-func (m *Member) takeAssignment(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.running() && !m.coordinator {
-		out = m.lookUp(out)
+// maybeReconcile starts applying a newly received assignment
+// (AbstractMembershipManager.maybeReconcile). Java commits offsets before any change, kgo only
+// before it revokes partitions.
+func (m *Member) maybeReconcile(now sim.Time, out []MemberEffect) []MemberEffect {
+	if m.isRunning() && !m.hasCoordinator {
+		out = m.findCoordinator(out)
 	}
-	if !m.synced || !m.acts() {
+	if !m.hasPendingAssignment || !m.canRebalance() {
 		return out
 	}
-	m.synced = false
-	m.next = m.target.Partitions
-	gone := without(m.owned, m.next)
+	m.hasPendingAssignment = false
+	m.nextAssignment = m.target.Partitions
+	toRevoke := difference(m.owned, m.nextAssignment)
 	switch {
-	case len(gone) > 0:
+	case len(toRevoke) > 0:
 		m.state = MemberRejoining
-		return m.commitBefore(now, revokeToReconcile, gone, true, out)
-	case len(m.owned) > 0 && !m.cfg.kgo():
+		return m.commitBeforeRevoke(now, revokeToReconcile, toRevoke, true, out)
+	case len(m.owned) > 0 && !m.cfg.isKgo():
 		m.state = MemberRejoining
-		return m.commitBefore(now, revokeToReconcile, m.owned, false, out)
+		return m.commitBeforeRevoke(now, revokeToReconcile, m.owned, false, out)
 	}
-	return m.reconciled(out)
+	return m.finishReconciliation(out)
 }
 
-// reconciled ends that: the next heartbeat says so.
-func (m *Member) reconciled(out []MemberEffect) []MemberEffect {
-	out = m.change(m.next, out)
-	m.next = nil
-	m.state, m.tells = MemberStable, true
+// finishReconciliation applies the pending assignment, which the next heartbeat acknowledges.
+func (m *Member) finishReconciliation(out []MemberEffect) []MemberEffect {
+	out = m.setOwned(m.nextAssignment, out)
+	m.nextAssignment = nil
+	m.state, m.mustReportOwned = MemberStable, true
 	return out
 }
 
-// report sends a heartbeat that is due, one at a time: to join, to tell what the member has, or
-// because the interval is over.
-func (m *Member) report(now sim.Time, out []MemberEffect) []MemberEffect {
-	joins := m.generation == NoGeneration
-	if !m.running() || !m.coordinator || m.beatSeq != 0 || now < m.retryAt || joins && !m.rejoin || !joins && !m.tells && m.beatAt > now {
+// maybeSendConsumerHeartbeat sends a heartbeat if none is in flight and one is due: to join, to
+// report the owned partitions, or because the interval has elapsed.
+func (m *Member) maybeSendConsumerHeartbeat(now sim.Time, out []MemberEffect) []MemberEffect {
+	isJoining := m.generation == NoGeneration
+	if !m.isRunning() || !m.hasCoordinator || m.heartbeatSeq != 0 || now < m.retryAt || isJoining && !m.rejoinNeeded || !isJoining && !m.mustReportOwned && m.nextHeartbeatAt > now {
 		return out
 	}
-	request := m.request(GroupHeartbeat)
-	if joins {
+	request := m.newRequest(GroupHeartbeat)
+	if isJoining {
 		request.Generation = 0
 		m.state = MemberJoining
 	}
-	if joins || m.tells {
-		request.Subscription = m.subscription()
+	if isJoining || m.mustReportOwned {
+		request.Subscription = m.newSubscription()
 	}
-	m.tells = false
-	m.beatSeq, m.beatAt, m.sentAt = request.Sequence, sim.Never, now
+	m.mustReportOwned = false
+	m.heartbeatSeq, m.nextHeartbeatAt, m.sentAt = request.Sequence, sim.Never, now
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
-// onReported takes the answer.
-func (m *Member) onReported(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if r.Sequence != m.beatSeq {
+// onConsumerHeartbeatResponse handles the response to a ConsumerGroupHeartbeat.
+func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
+	if r.Sequence != m.heartbeatSeq {
 		return out
 	}
-	m.beatSeq = 0
-	m.beatAt = now.Add(m.cfg.HeartbeatInterval)
-	if !m.cfg.kgo() && m.generation != NoGeneration {
-		m.beatAt = max(now, m.sentAt.Add(m.cfg.HeartbeatInterval))
+	m.heartbeatSeq = 0
+	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
+	if !m.cfg.isKgo() && m.generation != NoGeneration {
+		m.nextHeartbeatAt = max(now, m.sentAt.Add(m.cfg.HeartbeatInterval))
 	}
 	switch r.Error {
 	case NoGroupError:
 		m.retries = 0
 		if r.Generation <= 0 {
-			return out // a broker that has a successor says no more than that
+			return out // a broker that was replaced as coordinator sends no member epoch
 		}
 		if m.generation == NoGeneration {
-			m.state, m.rejoin = MemberStable, false
+			m.state, m.rejoinNeeded = MemberStable, false
 		}
 		m.generation = r.Generation
 		if r.Assignment != nil && (m.target == nil || !slices.Equal(m.target.Partitions, r.Assignment.Partitions)) {
-			m.target, m.synced = r.Assignment, true
+			m.target, m.hasPendingAssignment = r.Assignment, true
 		}
 	case NotCoordinator, CoordinatorNotAvailable:
-		m.coordinator, m.tells = false, true
-		if m.cfg.kgo() {
-			m.tryLater(now)
+		m.hasCoordinator, m.mustReportOwned = false, true
+		if m.cfg.isKgo() {
+			m.backOffHeartbeat(now)
 		}
 	case CoordinatorLoading, UnreleasedInstanceID:
-		// The second one ends Java's client, and whoever runs the application starts it again, in vain
-		// until the session of its former life is over. What such starts take is left out.
-		m.tryLater(now)
+		// UNRELEASED_INSTANCE_ID is fatal to the Java client. The application is then restarted
+		// repeatedly until the old incarnation's session expires. The model retries instead and
+		// ignores the time that these restarts take.
+		m.backOffHeartbeat(now)
 	case UnknownMemberID, FencedMemberEpoch, StaleMemberEpoch, IllegalGeneration:
-		return m.abandon(r.Error, out)
+		return m.transitionToFenced(r.Error, out)
 	case FencedInstanceID, InconsistentGroupProtocol, RebalanceInProgress, MemberIDRequired:
-		return m.die(r.Error, out)
+		return m.failFatally(r.Error, out)
 	}
 	return out
 }
 
-// tryLater backs off before the next heartbeat, which then says all that the member has: nobody knows
-// whether the last one has arrived.
-func (m *Member) tryLater(now sim.Time) {
+// backOffHeartbeat delays the next heartbeat, which will list all owned partitions because the
+// previous heartbeat may not have arrived.
+func (m *Member) backOffHeartbeat(now sim.Time) {
 	m.retryAt = now.Add(m.cfg.backoff(m.retries))
 	m.retries++
-	m.beatAt, m.tells = m.retryAt, true
+	m.nextHeartbeatAt, m.mustReportOwned = m.retryAt, true
 }
 
-// abandon is transitionToFenced: the member has lost its place and what it had, and joins again. kgo does
-// so under another id if its own is not known.
-func (m *Member) abandon(err GroupError, out []MemberEffect) []MemberEffect {
-	out = m.leaveUnheard(out)
+// transitionToFenced handles the loss of membership, like the Java method of that name: the member
+// loses its partitions and rejoins. kgo rejoins with a new id if the coordinator does not know its
+// current one.
+func (m *Member) transitionToFenced(err GroupError, out []MemberEffect) []MemberEffect {
+	out = m.resetMembership(out)
 	if m.closing {
 		m.state = MemberLeft
 		return out
 	}
-	m.rejoin = true
-	if m.cfg.kgo() && err == UnknownMemberID {
+	m.rejoinNeeded = true
+	if m.cfg.isKgo() && err == UnknownMemberID {
 		m.key = m.nextKey()
 	}
 	return out
 }
 
-// leaveUnheard is what a member does that is out of the group, whoever has said so.
-func (m *Member) leaveUnheard(out []MemberEffect) []MemberEffect {
-	out = m.lose(out)
+// resetMembership drops the member's partitions and group state without notifying the coordinator.
+func (m *Member) resetMembership(out []MemberEffect) []MemberEffect {
+	out = m.losePartitions(out)
 	m.state, m.generation = MemberUnjoined, NoGeneration
-	m.awaiting, m.prepareEnds = noRevocation, sim.Never
-	m.target, m.next = nil, nil
-	m.rejoin, m.synced, m.tells = false, false, false
-	m.beatSeq, m.beatAt = 0, sim.Never
-	m.deaf = m.sequence
+	m.pendingRevocation, m.revocationDeadline = noRevocation, sim.Never
+	m.target, m.nextAssignment = nil, nil
+	m.rejoinNeeded, m.hasPendingAssignment, m.mustReportOwned = false, false, false
+	m.heartbeatSeq, m.nextHeartbeatAt = 0, sim.Never
+	m.lastAbandonedSeq = m.sequence
 	return out
 }
 
-// SinceReport is how long ago the member has sent its last heartbeat, in the consumer protocol.
-func (m *Member) SinceReport(now sim.Time) time.Duration { return now.Sub(m.sentAt) }
+// SinceLastHeartbeat returns the time since the member last sent a heartbeat. It applies only to
+// the consumer protocol.
+func (m *Member) SinceLastHeartbeat(now sim.Time) time.Duration { return now.Sub(m.sentAt) }

@@ -2,36 +2,35 @@ package groups
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// MemberEffectKind is what a group member asks of its environment.
+// MemberEffectKind identifies an action that the caller must perform for a group member.
 type MemberEffectKind uint8
 
-// Kinds of effect, with the fields of MemberEffect that they use.
+// Kinds of MemberEffect. Each comment names the fields that the kind uses.
 const (
-	// SendToCoordinator: send Request to the coordinator. RequestTimeout says how
-	// long the client waits for the answer.
+	// SendToCoordinator sends Request to the coordinator. Member.RequestTimeout returns how long
+	// the client waits for the response.
 	SendToCoordinator MemberEffectKind = iota + 1
-	// FindCoordinator: look the coordinator up and connect to it, as often as it
-	// takes; answer once with OnCoordinator.
+	// FindCoordinator looks up the coordinator and connects to it, retrying as needed. The caller
+	// then calls OnCoordinator once.
 	FindCoordinator
-	// CommitBeforeRevoke: commit the positions of Partitions, and with Stop hand
-	// out no more of their records; then call OnRevoked. Heartbeats go on.
+	// CommitBeforeRevoke commits the positions of Partitions and, if Stop is set, stops delivering
+	// their records. The caller then calls OnRevoked. Heartbeats continue meanwhile.
 	CommitBeforeRevoke
-	// RevokePartitions: Partitions are no longer this member's; stop fetching.
+	// RevokePartitions stops fetching from Partitions, which the member no longer owns.
 	RevokePartitions
-	// LosePartitions: as RevokePartitions, but somebody else may have them
-	// already, and a commit would be refused.
+	// LosePartitions is like RevokePartitions, but another member may already own the partitions
+	// and a commit would be rejected.
 	LosePartitions
-	// AssignPartitions: Partitions are new; fetch their committed offsets and
-	// begin.
+	// AssignPartitions fetches the committed offsets of the newly assigned Partitions and starts
+	// consuming them.
 	AssignPartitions
-	// WakeMember: call OnWake at At.
+	// WakeMember schedules a call to OnWake at At.
 	WakeMember
-	// MemberFailed: the client reports Error to the application and is out of the
-	// group for good.
+	// MemberFailed reports Error to the application. The client has left the group permanently.
 	MemberFailed
 )
 
-// String is the effect in words.
+// String returns a short description of the effect kind.
 func (k MemberEffectKind) String() string {
 	switch k {
 	case SendToCoordinator:
@@ -55,9 +54,8 @@ func (k MemberEffectKind) String() string {
 	}
 }
 
-// A MemberEffect is something that a group member asks of its environment. Kind
-// says which of the other fields carry meaning. Partitions is ascending, not
-// empty, and never changed afterwards.
+// A MemberEffect is an action that the caller must perform for a group member. Kind determines
+// which other fields are set. Partitions is sorted, non-empty and never modified afterwards.
 type MemberEffect struct {
 	Kind       MemberEffectKind
 	Stop       bool
@@ -70,20 +68,20 @@ type MemberEffect struct {
 // MemberState is a state of a group member.
 type MemberState uint8
 
-// States of a member (clients/.../AbstractCoordinator.java MemberState; the
-// ones that the Java client has no name for are the model's).
+// Member states. They follow MemberState in clients/.../AbstractCoordinator.java, with additional
+// states that the Java client does not name.
 const (
-	MemberDown      MemberState = iota // no process
-	MemberUnjoined                     // not in a generation, or no longer
+	MemberDown      MemberState = iota // the process is not running
+	MemberUnjoined                     // not part of any generation
 	MemberJoining                      // JoinGroup sent (PREPARING_REBALANCE)
 	MemberSyncing                      // SyncGroup sent (COMPLETING_REBALANCE)
-	MemberStable                       // has its assignment
-	MemberRejoining                    // STABLE still: commits and revokes before the next JoinGroup
-	MemberLeft                         // closed
-	MemberFenced                       // out for good
+	MemberStable                       // the member has its assignment
+	MemberRejoining                    // committing and revoking before the next JoinGroup (still STABLE in Java)
+	MemberLeft                         // the client was closed
+	MemberFenced                       // permanently excluded from the group
 )
 
-// String is the state in a word.
+// String returns a one-word name for the state.
 func (s MemberState) String() string {
 	switch s {
 	case MemberDown:

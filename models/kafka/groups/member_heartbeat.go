@@ -6,209 +6,209 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// cooperativeFastBeat is when a cooperative kgo member sends its first
-// heartbeat of a session: its peers rejoin at once, and it would otherwise hear
-// of that only after an interval (consumer_group.go heartbeat).
-const cooperativeFastBeat = 500 * time.Millisecond
+// cooperativeEarlyHeartbeatDelay is the delay before a cooperative kgo member sends the first
+// heartbeat of a session. Its peers may rejoin immediately, and it would otherwise notice only
+// after a full interval (consumer_group.go heartbeat).
+const cooperativeEarlyHeartbeatDelay = 500 * time.Millisecond
 
-// heartbeats reports whether the member is in a state in which it sends them.
-// Java's thread is enabled by the answer to JoinGroup, kgo's loop by that to
-// SyncGroup.
-func (m *Member) heartbeats() bool {
+// isHeartbeating reports whether the member sends heartbeats in its current state. Java's heartbeat
+// thread starts with the JoinGroup response, kgo's loop with the SyncGroup response.
+func (m *Member) isHeartbeating() bool {
 	switch m.state {
 	case MemberStable, MemberRejoining:
 		return true
 	case MemberSyncing:
-		return !m.cfg.kgo()
+		return !m.cfg.isKgo()
 	case MemberDown, MemberUnjoined, MemberJoining, MemberLeft, MemberFenced:
 	}
 	return false
 }
 
-// startHeartbeats starts the timers anew. All members of a generation get their
-// answers together, so their heartbeats stay in phase (kafka.md J.8).
+// startHeartbeats restarts the heartbeat timers. All members of a generation get their responses at
+// the same time, so their heartbeats stay in phase (kafka.md J.8).
 func (m *Member) startHeartbeats(now sim.Time) {
-	m.beatAt = now.Add(m.cfg.HeartbeatInterval)
-	m.beatSeq = 0
-	if m.cfg.kgo() {
-		m.fastBeatAt = sim.Never
-		if m.cfg.cooperative() {
-			m.fastBeatAt = now.Add(cooperativeFastBeat)
+	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
+	m.heartbeatSeq = 0
+	if m.cfg.isKgo() {
+		m.earlyHeartbeatAt = sim.Never
+		if m.cfg.isCooperative() {
+			m.earlyHeartbeatAt = now.Add(cooperativeEarlyHeartbeatDelay)
 		}
 		return
 	}
-	m.sessionEnds = now.Add(m.cfg.SessionTimeout)
+	m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
 	if !m.polling {
-		m.pollEnds = now.Add(m.cfg.MaxPollInterval)
+		m.pollDeadline = now.Add(m.cfg.MaxPollInterval)
 	}
 }
 
-// beat sends a heartbeat that is due. Java counts its interval from the sending,
-// kgo's loop from the answer.
-func (m *Member) beat(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.cfg.assigned() {
-		return m.report(now, out)
+// maybeSendHeartbeat sends a heartbeat if one is due. Java measures the interval from the previous
+// request, kgo from the previous response.
+func (m *Member) maybeSendHeartbeat(now sim.Time, out []MemberEffect) []MemberEffect {
+	if m.cfg.usesConsumerProtocol() {
+		return m.maybeSendConsumerHeartbeat(now, out)
 	}
-	if !m.running() || !m.heartbeats() || !m.coordinator || min(m.beatAt, m.fastBeatAt) > now {
+	if !m.isRunning() || !m.isHeartbeating() || !m.hasCoordinator || min(m.nextHeartbeatAt, m.earlyHeartbeatAt) > now {
 		return out
 	}
-	m.fastBeatAt = sim.Never
-	m.beatAt = now.Add(m.cfg.HeartbeatInterval)
-	if m.cfg.kgo() {
-		m.beatAt = sim.Never
-		m.firstSent(now)
+	m.earlyHeartbeatAt = sim.Never
+	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
+	if m.cfg.isKgo() {
+		m.nextHeartbeatAt = sim.Never
+		m.recordFirstSend(now)
 	}
-	request := m.request(GroupHeartbeat)
-	m.beatSeq = request.Sequence
+	request := m.newRequest(GroupHeartbeat)
+	m.heartbeatSeq = request.Sequence
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
-// onHeartbeatThread is what the Java client's heartbeat thread does besides
-// sending (AbstractCoordinator.java HeartbeatThread.run).
-func (m *Member) onHeartbeatThread(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.cfg.kgo() {
+// checkHeartbeatTimeouts checks the session and poll timeouts, as the Java client's heartbeat
+// thread does (AbstractCoordinator.java HeartbeatThread.run).
+func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []MemberEffect {
+	if m.cfg.isKgo() {
 		return out
 	}
 	switch {
-	case m.coordinator && m.sessionEnds <= now:
-		return m.loseCoordinator(now, out)
-	case !m.polling && m.pollEnds <= now:
+	case m.hasCoordinator && m.sessionDeadline <= now:
+		return m.markCoordinatorUnknown(now, out)
+	case !m.polling && m.pollDeadline <= now:
 		out = m.sendLeave(out)
-		m.pollEnds = sim.Never
-		if m.cfg.assigned() { // until the next poll
-			return m.leaveUnheard(out)
+		m.pollDeadline = sim.Never
+		if m.cfg.usesConsumerProtocol() { // the member stays out of the group until the next poll
+			return m.resetMembership(out)
 		}
-		m.reset(true)
+		m.resetGeneration(true)
 	}
 	return out
 }
 
-// onHeartbeatAnswer is HeartbeatResponseHandler, and kgo's heartbeat loop.
-func (m *Member) onHeartbeatAnswer(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if r.Sequence == m.beatSeq {
-		m.beatSeq = 0
-		if m.cfg.kgo() {
-			m.beatAt = now.Add(m.cfg.HeartbeatInterval)
+// onHeartbeatResponse handles a classic heartbeat response (Java's HeartbeatResponseHandler, kgo's
+// heartbeat loop).
+func (m *Member) onHeartbeatResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
+	if r.Sequence == m.heartbeatSeq {
+		m.heartbeatSeq = 0
+		if m.cfg.isKgo() {
+			m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
 		}
 	}
-	if r.Sequence <= m.born || !m.heartbeats() {
-		return out // of an earlier generation
+	if r.Sequence <= m.generationStartSeq || !m.isHeartbeating() {
+		return out // the response belongs to an earlier generation
 	}
 	switch r.Error {
 	case NoGroupError:
-		m.heard(now)
+		m.recordCoordinatorResponse(now)
 	case RebalanceInProgress:
-		m.heard(now)
+		m.recordCoordinatorResponse(now)
 		if m.state != MemberSyncing {
-			m.rejoin = true
+			m.rejoinNeeded = true
 		}
 	case NotCoordinator, CoordinatorNotAvailable, CoordinatorLoading:
-		m.beatSeq = r.Sequence
-		return m.loseCoordinator(now, out)
+		m.heartbeatSeq = r.Sequence
+		return m.markCoordinatorUnknown(now, out)
 	case FencedInstanceID:
-		return m.die(r.Error, out)
+		return m.failFatally(r.Error, out)
 	case UnknownMemberID, IllegalGeneration, MemberIDRequired, InconsistentGroupProtocol, FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
-		if m.cfg.kgo() {
-			return m.breakSession(now, out)
+		if m.cfg.isKgo() {
+			return m.failSession(now, out)
 		}
-		m.reset(r.Error != IllegalGeneration)
+		m.resetGeneration(r.Error != IllegalGeneration)
 	}
 	return out
 }
 
-// heard notes that the coordinator answered.
-func (m *Member) heard(now sim.Time) {
+// recordCoordinatorResponse resets the retry state and Java's session deadline after the
+// coordinator responds.
+func (m *Member) recordCoordinatorResponse(now sim.Time) {
 	m.retries = 0
-	m.givesUpAt = sim.Never
-	if !m.cfg.kgo() {
-		m.sessionEnds = now.Add(m.cfg.SessionTimeout)
+	m.retryDeadline = sim.Never
+	if !m.cfg.isKgo() {
+		m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
 	}
 }
 
-// loseCoordinator is markCoordinatorUnknown: requests under way fail. Java's
-// JoinGroup and SyncGroup lead to a new JoinGroup after a pause; kgo sends the
-// same request again once it has found the coordinator, for at most the session
-// timeout (client.go retryTimeout).
-func (m *Member) loseCoordinator(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.coordinator = false
-	m.deaf = m.sequence
-	if m.cfg.assigned() {
-		if m.beatSeq != 0 {
-			m.beatSeq = 0
-			m.tryLater(now)
+// markCoordinatorUnknown fails all requests in flight, like the Java method of that name. After a
+// failed JoinGroup or SyncGroup, Java backs off and sends a new JoinGroup. kgo resends the same
+// request once it has found the coordinator, for at most the session timeout (client.go
+// retryTimeout).
+func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []MemberEffect {
+	m.hasCoordinator = false
+	m.lastAbandonedSeq = m.sequence
+	if m.cfg.usesConsumerProtocol() {
+		if m.heartbeatSeq != 0 {
+			m.heartbeatSeq = 0
+			m.backOffHeartbeat(now)
 		}
-		return m.lookUp(out)
+		return m.findCoordinator(out)
 	}
-	if m.beatSeq != 0 {
-		m.beatSeq = 0
-		pause := m.cfg.backoff(m.retries)
+	if m.heartbeatSeq != 0 {
+		m.heartbeatSeq = 0
+		delay := m.cfg.backoff(m.retries)
 		m.retries++
-		m.beatAt = now.Add(pause)
-		m.trouble(now, pause)
+		m.nextHeartbeatAt = now.Add(delay)
+		m.updateRetryDeadline(now, delay)
 	}
 	if m.joinSeq != 0 || m.syncSeq != 0 {
-		m.postpone(now)
+		m.retryJoinOrSyncLater(now)
 	}
-	if m.cfg.kgo() || m.polling || m.heartbeats() {
-		return m.lookUp(out)
+	if m.cfg.isKgo() || m.polling || m.isHeartbeating() {
+		return m.findCoordinator(out)
 	}
 	return out
 }
 
-// postpone makes a JoinGroup or SyncGroup under way be tried again after a
-// pause.
-func (m *Member) postpone(now sim.Time) {
-	if m.cfg.kgo() {
-		pause := m.cfg.backoff(m.retries)
+// retryJoinOrSyncLater schedules a retry of the JoinGroup or SyncGroup in flight after a backoff.
+func (m *Member) retryJoinOrSyncLater(now sim.Time) {
+	if m.cfg.isKgo() {
+		delay := m.cfg.backoff(m.retries)
 		m.retries++
-		m.retryAt = now.Add(pause)
-		m.resend = true
-		m.trouble(now, pause)
+		m.retryAt = now.Add(delay)
+		m.needsResend = true
+		m.updateRetryDeadline(now, delay)
 		return
 	}
 	m.joinSeq, m.syncSeq = 0, 0
-	m.rejoin = true
+	m.rejoinNeeded = true
 	m.retryAt = now.Add(m.cfg.RetryBackoff)
 }
 
-// firstSent notes when a request of kgo's was first sent: its retries end a
-// session timeout later (client.go retryTimeout).
-func (m *Member) firstSent(now sim.Time) {
+// recordFirstSend records when a request was first sent, because kgo stops retrying one session
+// timeout later (client.go retryTimeout).
+func (m *Member) recordFirstSend(now sim.Time) {
 	if m.retries == 0 {
 		m.sentAt = now
 	}
 }
 
-// trouble sets the time at which kgo gives a request up: now, if there is none
-// for another try after the pause.
-func (m *Member) trouble(now sim.Time, pause time.Duration) {
-	if !m.cfg.kgo() {
+// updateRetryDeadline sets the time at which kgo abandons a request. That time is now if a retry
+// after the given delay would be too late.
+func (m *Member) updateRetryDeadline(now sim.Time, delay time.Duration) {
+	if !m.cfg.isKgo() {
 		return
 	}
-	m.givesUpAt = m.sentAt.Add(m.cfg.SessionTimeout)
-	if now.Add(pause) > m.givesUpAt {
-		m.givesUpAt = now
+	m.retryDeadline = m.sentAt.Add(m.cfg.SessionTimeout)
+	if now.Add(delay) > m.retryDeadline {
+		m.retryDeadline = now
 	}
 }
 
-// lookUp asks for the coordinator unless that is under way.
-func (m *Member) lookUp(out []MemberEffect) []MemberEffect {
-	if m.looking {
+// findCoordinator starts a coordinator lookup unless one is in progress.
+func (m *Member) findCoordinator(out []MemberEffect) []MemberEffect {
+	if m.findingCoordinator {
 		return out
 	}
-	m.looking = true
+	m.findingCoordinator = true
 	return append(out, MemberEffect{Kind: FindCoordinator})
 }
 
-// NextTry is when a kgo member without a coordinator next has something for it: a
-// heartbeat that is due, or a request that waits to be sent again; and how often that one
-// has failed. sim.Never: it has nothing to say.
-func (m *Member) NextTry() (at sim.Time, failures int) {
+// NextAttempt returns when a kgo member without a coordinator next has a request to send (a
+// heartbeat or a retry), and how often that request has failed. It returns sim.Never if there is
+// nothing to send.
+func (m *Member) NextAttempt() (at sim.Time, failures int) {
 	at = sim.Never
-	if m.heartbeats() {
-		at = min(m.beatAt, m.fastBeatAt)
+	if m.isHeartbeating() {
+		at = min(m.nextHeartbeatAt, m.earlyHeartbeatAt)
 	}
-	if m.running() && m.awaiting == noRevocation && (m.resend || m.rejoin && m.joinSeq == 0 && m.syncSeq == 0) {
+	if m.isRunning() && m.pendingRevocation == noRevocation && (m.needsResend || m.rejoinNeeded && m.joinSeq == 0 && m.syncSeq == 0) {
 		at = min(at, m.retryAt)
 	}
 	return at, m.retries

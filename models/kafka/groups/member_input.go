@@ -6,91 +6,90 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// OnPoll says that the application has entered poll.
+// OnPoll notifies the member that the application has entered poll.
 func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.running() || m.cfg.kgo() {
+	if !m.isRunning() || m.cfg.isKgo() {
 		return out
 	}
 	m.polling = true
-	m.pollEnds = sim.Never
-	m.rejoin = m.rejoin || m.cfg.assigned() && m.generation == NoGeneration
-	if !m.coordinator {
-		out = m.lookUp(out)
+	m.pollDeadline = sim.Never
+	m.rejoinNeeded = m.rejoinNeeded || m.cfg.usesConsumerProtocol() && m.generation == NoGeneration
+	if !m.hasCoordinator {
+		out = m.findCoordinator(out)
 	}
-	if m.holding {
-		m.holding = false
-		out = m.respond(now, m.held, out)
+	if m.hasHeldResponse {
+		m.hasHeldResponse = false
+		out = m.handleResponse(now, m.heldResponse, out)
 	}
-	return m.settle(now, out)
+	return m.advance(now, out)
 }
 
-// OnProcessing says that poll has returned records and the application works on
-// them. A Java client that does not come back within max.poll.interval.ms leaves
-// the group.
+// OnProcessing notifies the member that poll has returned records and the application is processing
+// them. A Java client that does not poll again within max.poll.interval.ms leaves the group.
 func (m *Member) OnProcessing(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.running() || m.cfg.kgo() {
+	if !m.isRunning() || m.cfg.isKgo() {
 		return out
 	}
 	m.polling = false
-	m.pollEnds = now.Add(m.cfg.MaxPollInterval)
-	return m.arm(now, out)
+	m.pollDeadline = now.Add(m.cfg.MaxPollInterval)
+	return m.scheduleWake(now, out)
 }
 
-// OnCoordinator says that the coordinator is found and connected.
+// OnCoordinator notifies the member that the coordinator has been found and is connected.
 func (m *Member) OnCoordinator(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.looking = false
-	if !m.running() || m.coordinator {
+	m.findingCoordinator = false
+	if !m.isRunning() || m.hasCoordinator {
 		return out
 	}
-	m.coordinator = true
-	if !m.cfg.kgo() && !m.cfg.assigned() {
-		m.sessionEnds = now.Add(m.cfg.SessionTimeout)
+	m.hasCoordinator = true
+	if !m.cfg.isKgo() && !m.cfg.usesConsumerProtocol() {
+		m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
 	}
-	return m.settle(now, out)
+	return m.advance(now, out)
 }
 
-// OnDisconnect says that the connection to the coordinator is gone, or a request
-// to it has timed out, and with it every request under way.
+// OnDisconnect notifies the member that the connection to the coordinator broke or a request to it
+// timed out. All requests in flight fail.
 func (m *Member) OnDisconnect(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.running() || !m.coordinator {
+	if !m.isRunning() || !m.hasCoordinator {
 		return out
 	}
-	out = m.loseCoordinator(now, out)
-	return m.settle(now, out)
+	out = m.markCoordinatorUnknown(now, out)
+	return m.advance(now, out)
 }
 
-// OnRequestFailed says that a kgo client has given up the request that had lost its
-// coordinator: the group loop ends the session as for any other error
-// (consumer_group.go heartbeat, manage).
+// OnRequestFailed notifies a kgo member that the client has abandoned a request after losing the
+// coordinator. The group loop ends the session, as for any other error (consumer_group.go
+// heartbeat, manage).
 func (m *Member) OnRequestFailed(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.running() || m.coordinator {
+	if !m.isRunning() || m.hasCoordinator {
 		return out
 	}
-	if m.cfg.assigned() { // which goes on trying, with what it has
-		m.tryLater(now)
-		return m.settle(now, out)
+	if m.cfg.usesConsumerProtocol() { // in the consumer protocol, the member keeps its partitions and retries
+		m.backOffHeartbeat(now)
+		return m.advance(now, out)
 	}
-	out = m.breakSession(now, out)
-	return m.settle(now, out)
+	out = m.failSession(now, out)
+	return m.advance(now, out)
 }
 
-// OnRevoked says that a CommitBeforeRevoke is done.
+// OnRevoked notifies the member that a CommitBeforeRevoke is done.
 func (m *Member) OnRevoked(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.running() || m.awaiting == noRevocation {
+	if !m.isRunning() || m.pendingRevocation == noRevocation {
 		return out
 	}
 	out = m.finishRevocation(now, out)
-	return m.settle(now, out)
+	return m.advance(now, out)
 }
 
-// OnClose says that the application closes the client. It ends in MemberLeft: a
-// Java client goes at once, kgo first lets a join under way end.
+// OnClose notifies the member that the application is closing the client, which ends in MemberLeft.
+// A Java client leaves immediately, while kgo first waits for a join in progress.
 func (m *Member) OnClose(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.running() || m.closing {
+	if !m.isRunning() || m.closing {
 		return out
 	}
 	m.closing = true
-	return m.settle(now, out)
+	return m.advance(now, out)
 }
 
 // EnforceRebalance makes a stable member of a classic group join again at its next poll
@@ -99,49 +98,48 @@ func (m *Member) EnforceRebalance(now sim.Time, out []MemberEffect) []MemberEffe
 	if m.state != MemberStable {
 		return out
 	}
-	m.rejoin = true
-	return m.settle(now, out)
+	m.rejoinNeeded = true
+	return m.advance(now, out)
 }
 
 // OnWake handles a wake-up.
 func (m *Member) OnWake(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.armed <= now {
-		m.armed = sim.Never
+	if m.wakeAt <= now {
+		m.wakeAt = sim.Never
 	}
-	if !m.running() {
+	if !m.isRunning() {
 		return out
 	}
-	if m.prepareEnds <= now {
+	if m.revocationDeadline <= now {
 		out = m.finishRevocation(now, out)
 	}
-	if m.givesUpAt <= now {
-		out = m.breakSession(now, out)
+	if m.retryDeadline <= now {
+		out = m.failSession(now, out)
 	}
-	if m.heartbeats() {
-		out = m.onHeartbeatThread(now, out)
+	if m.isHeartbeating() {
+		out = m.checkHeartbeatTimeouts(now, out)
 	}
-	return m.settle(now, out)
+	return m.advance(now, out)
 }
 
-// OnResponse delivers an answer of the coordinator.
+// OnResponse delivers a response from the coordinator.
 func (m *Member) OnResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if !m.running() || r.Sequence <= m.deaf {
+	if !m.isRunning() || r.Sequence <= m.lastAbandonedSeq {
 		return out
 	}
-	if r.Kind == JoinGroup && !m.cfg.kgo() && !m.polling {
-		// The heartbeat thread rests during a join, so nobody reads the socket
-		// before the application polls again.
-		m.held, m.holding = r, true
+	if r.Kind == JoinGroup && !m.cfg.isKgo() && !m.polling {
+		// The heartbeat thread is disabled during a join, so the socket is not read until the
+		// application polls again.
+		m.heldResponse, m.hasHeldResponse = r, true
 		return out
 	}
-	out = m.respond(now, r, out)
-	return m.settle(now, out)
+	out = m.handleResponse(now, r, out)
+	return m.advance(now, out)
 }
 
-// CommitRequest is the identity under which an offset commit is sent, or why it
-// cannot be: RebalanceInProgress between JoinGroup and assignment (Java reports
-// it to the application, kgo waits with the commit), UnknownMemberID outside of
-// a generation (Java's CommitFailedException).
+// CommitRequest returns a request carrying the member's identity for an offset commit. It returns
+// RebalanceInProgress between JoinGroup and assignment (Java reports this to the application, kgo
+// delays the commit), and UnknownMemberID outside a generation (Java's CommitFailedException).
 func (m *Member) CommitRequest() (GroupRequest, GroupError) {
 	switch {
 	case m.state == MemberJoining || m.state == MemberSyncing:
@@ -149,65 +147,65 @@ func (m *Member) CommitRequest() (GroupRequest, GroupError) {
 	case m.generation == NoGeneration || m.state != MemberStable && m.state != MemberRejoining:
 		return GroupRequest{}, UnknownMemberID
 	default:
-		return m.request(OffsetCommit), NoGroupError
+		return m.newRequest(OffsetCommit), NoGroupError
 	}
 }
 
-// OnCommitResponse tells of the answer to an offset commit. kgo reports it to
-// the application and leaves the rest to its heartbeats; the Java client acts on
-// it (ConsumerCoordinator.java OffsetCommitResponseHandler).
+// OnCommitResponse delivers the response to an offset commit. kgo reports errors to the application
+// and relies on its heartbeats to recover, while the Java client acts on them
+// (ConsumerCoordinator.java OffsetCommitResponseHandler).
 func (m *Member) OnCommitResponse(now sim.Time, sent GroupRequest, err GroupError, out []MemberEffect) []MemberEffect {
-	if !m.running() || sent.Sequence <= m.deaf {
+	if !m.isRunning() || sent.Sequence <= m.lastAbandonedSeq {
 		return out
 	}
 	switch err {
 	case NotCoordinator, CoordinatorNotAvailable:
-		out = m.loseCoordinator(now, out)
+		out = m.markCoordinatorUnknown(now, out)
 	case RebalanceInProgress:
-		m.rejoin = m.rejoin || !m.cfg.kgo()
+		m.rejoinNeeded = m.rejoinNeeded || !m.cfg.isKgo()
 	case UnknownMemberID, IllegalGeneration:
 		current := sent.Generation == m.generation && sent.Key == m.key
-		if !m.cfg.kgo() && !m.cfg.assigned() && (current || m.state != MemberJoining) {
-			m.reset(err != IllegalGeneration)
+		if !m.cfg.isKgo() && !m.cfg.usesConsumerProtocol() && (current || m.state != MemberJoining) {
+			m.resetGeneration(err != IllegalGeneration)
 		}
 	case NoGroupError, FencedInstanceID, MemberIDRequired, InconsistentGroupProtocol, CoordinatorLoading,
 		FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
 	}
-	return m.settle(now, out)
+	return m.advance(now, out)
 }
 
-// settle does what can be done now and asks for a wake-up for the rest.
-func (m *Member) settle(now sim.Time, out []MemberEffect) []MemberEffect {
-	out = m.proceed(now, out)
-	out = m.beat(now, out)
-	return m.arm(now, out)
+// advance performs all actions that are due now and schedules a wake-up for the next one.
+func (m *Member) advance(now sim.Time, out []MemberEffect) []MemberEffect {
+	out = m.advanceRebalance(now, out)
+	out = m.maybeSendHeartbeat(now, out)
+	return m.scheduleWake(now, out)
 }
 
-// arm asks for a wake-up at the next deadline unless there is one by then.
-func (m *Member) arm(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.running() {
+// scheduleWake requests a wake-up at the next deadline, unless one is already scheduled by then.
+func (m *Member) scheduleWake(now sim.Time, out []MemberEffect) []MemberEffect {
+	if !m.isRunning() {
 		return out
 	}
-	next := min(m.prepareEnds, m.givesUpAt)
+	next := min(m.revocationDeadline, m.retryDeadline)
 	if m.retryAt > now {
 		next = min(next, m.retryAt)
 	}
-	if m.heartbeats() {
-		if !m.cfg.kgo() && !m.polling {
-			next = min(next, m.pollEnds)
+	if m.isHeartbeating() {
+		if !m.cfg.isKgo() && !m.polling {
+			next = min(next, m.pollDeadline)
 		}
-		if m.coordinator {
-			next = min(next, m.beatAt, m.fastBeatAt, m.sessionEnds)
+		if m.hasCoordinator {
+			next = min(next, m.nextHeartbeatAt, m.earlyHeartbeatAt, m.sessionDeadline)
 		}
 	}
-	if next >= m.armed {
+	if next >= m.wakeAt {
 		return out
 	}
-	m.armed = next
+	m.wakeAt = next
 	return append(out, MemberEffect{Kind: WakeMember, At: next})
 }
 
-// backoff is the n-th pause of an exponential series, n from 0.
+// backoff returns the exponential backoff before retry n, counting from 0.
 func (c *MemberConfig) backoff(n int) time.Duration {
 	pause := c.RetryBackoff
 	for ; n > 0 && pause < c.RetryBackoffMax; n-- {

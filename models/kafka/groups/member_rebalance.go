@@ -8,133 +8,132 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// closeTimeout bounds the last commit of a client that is closed
-// (ConsumerUtils.java DEFAULT_CLOSE_TIMEOUT_MS; kgo's users pass their own).
+// closeTimeout limits the final commit of a closing client (ConsumerUtils.java
+// DEFAULT_CLOSE_TIMEOUT_MS; kgo applications pass their own timeout).
 const closeTimeout = 30 * time.Second
 
-// request is a request in the member's name.
-func (m *Member) request(kind GroupRequestKind) GroupRequest {
+// newRequest returns a request with the member's identity and the next sequence number.
+func (m *Member) newRequest(kind GroupRequestKind) GroupRequest {
 	m.sequence++
-	return GroupRequest{Kind: kind, Static: m.cfg.Static, Assigned: m.cfg.assigned(), Key: m.key, Generation: m.generation, Sequence: m.sequence}
+	return GroupRequest{Kind: kind, Static: m.cfg.Static, IsConsumerProtocol: m.cfg.usesConsumerProtocol(), Key: m.key, Generation: m.generation, Sequence: m.sequence}
 }
 
-// acts reports whether the group's business can go on now: a Java client does
-// it inside poll, and nobody while a revocation is under way.
-func (m *Member) acts() bool {
-	return m.running() && m.awaiting == noRevocation && (m.cfg.kgo() || m.polling)
+// canRebalance reports whether the member can take a rebalance step now. No client can during a
+// revocation, and a Java client can only inside poll.
+func (m *Member) canRebalance() bool {
+	return m.isRunning() && m.pendingRevocation == noRevocation && (m.cfg.isKgo() || m.polling)
 }
 
-// proceed is ConsumerCoordinator.poll with AbstractCoordinator.joinGroupIfNeeded,
-// and kgo's manage loop.
-func (m *Member) proceed(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.mayClose() {
-		return m.close(now, out)
+// advanceRebalance takes the next step of closing, rejoining or applying an assignment
+// (ConsumerCoordinator.poll with AbstractCoordinator.joinGroupIfNeeded; kgo's manage loop).
+func (m *Member) advanceRebalance(now sim.Time, out []MemberEffect) []MemberEffect {
+	if m.canClose() {
+		return m.beginClose(now, out)
 	}
-	if m.cfg.assigned() {
-		return m.takeAssignment(now, out)
+	if m.cfg.usesConsumerProtocol() {
+		return m.maybeReconcile(now, out)
 	}
-	if !m.acts() {
+	if !m.canRebalance() {
 		return out
 	}
-	if m.synced {
-		out = m.takeOver(now, out)
-		return m.proceed(now, out)
+	if m.hasPendingAssignment {
+		out = m.onJoinComplete(now, out)
+		return m.advanceRebalance(now, out)
 	}
-	if m.outgrown() {
-		m.rejoin = true
+	if m.hasUnassignedPartitions() {
+		m.rejoinNeeded = true
 	}
-	if !m.resend && (!m.rejoin || m.joinSeq != 0 || m.syncSeq != 0) {
+	if !m.needsResend && (!m.rejoinNeeded || m.joinSeq != 0 || m.syncSeq != 0) {
 		return out
 	}
-	if !m.coordinator {
-		return m.lookUp(out)
+	if !m.hasCoordinator {
+		return m.findCoordinator(out)
 	}
 	if now < m.retryAt {
 		return out
 	}
-	if m.resend {
-		return m.sendAgain(now, out)
+	if m.needsResend {
+		return m.resendJoinOrSync(now, out)
 	}
-	if m.prepare {
-		m.prepare = false
+	if m.needsJoinPrepare {
+		m.needsJoinPrepare = false
 		out = m.prepareJoin(now, out)
-		if m.awaiting != noRevocation {
+		if m.pendingRevocation != noRevocation {
 			return out
 		}
 	}
 	return m.sendJoin(now, out)
 }
 
-// prepareJoin is onJoinPrepare: before an eager member joins again it gives
-// everything back, and a cooperative one commits. Who is in no generation has
-// lost what it had.
+// prepareJoin runs before a rejoin (Java's onJoinPrepare). An eager member commits and revokes all
+// its partitions, while a cooperative member only commits. A member outside any generation loses
+// its partitions.
 func (m *Member) prepareJoin(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.generation == NoGeneration {
-		return m.lose(out)
+		return m.losePartitions(out)
 	}
 	if len(m.owned) == 0 {
 		return out
 	}
 	m.state = MemberRejoining
-	return m.commitBefore(now, revokeBeforeJoin, m.owned, !m.cfg.cooperative(), out)
+	return m.commitBeforeRevoke(now, revokeBeforeJoin, m.owned, !m.cfg.isCooperative(), out)
 }
 
-// commitBefore asks for a commit, after which OnRevoked goes on.
-func (m *Member) commitBefore(now sim.Time, what revocation, partitions []int32, stop bool, out []MemberEffect) []MemberEffect {
-	m.awaiting = what
-	m.prepareEnds = now.Add(m.cfg.RebalanceTimeout)
-	if what == revokeToClose {
-		m.prepareEnds = now.Add(closeTimeout)
+// commitBeforeRevoke requests an offset commit. The revocation continues in OnRevoked.
+func (m *Member) commitBeforeRevoke(now sim.Time, kind revocationKind, partitions []int32, stop bool, out []MemberEffect) []MemberEffect {
+	m.pendingRevocation = kind
+	m.revocationDeadline = now.Add(m.cfg.RebalanceTimeout)
+	if kind == revokeToClose {
+		m.revocationDeadline = now.Add(closeTimeout)
 	}
 	return append(out, MemberEffect{Kind: CommitBeforeRevoke, Partitions: partitions, Stop: stop})
 }
 
-// finishRevocation goes on after a commit.
+// finishRevocation completes the pending revocation after its commit.
 func (m *Member) finishRevocation(now sim.Time, out []MemberEffect) []MemberEffect {
-	what := m.awaiting
-	m.awaiting = noRevocation
-	m.prepareEnds = sim.Never
-	switch what {
+	kind := m.pendingRevocation
+	m.pendingRevocation = noRevocation
+	m.revocationDeadline = sim.Never
+	switch kind {
 	case revokeBeforeJoin:
 		if m.generation == NoGeneration {
-			out = m.lose(out)
-		} else if !m.cfg.cooperative() {
+			out = m.losePartitions(out)
+		} else if !m.cfg.isCooperative() {
 			out = m.revokeAll(out)
 		}
 	case revokeAfterSync:
-		if !m.broken {
-			out = m.change(m.next, out)
-			m.rejoin = true
+		if !m.sessionFailed {
+			out = m.setOwned(m.nextAssignment, out)
+			m.rejoinNeeded = true
 		}
-		m.next = nil
+		m.nextAssignment = nil
 	case revokeToReconcile:
-		out = m.reconciled(out)
+		out = m.finishReconciliation(out)
 	case revokeToClose:
 		return m.leave(out)
 	case noRevocation:
 	}
-	if m.broken {
-		m.broken = false
-		out = m.breakSession(now, out)
+	if m.sessionFailed {
+		m.sessionFailed = false
+		out = m.failSession(now, out)
 	}
 	return out
 }
 
-// sendJoin sends a JoinGroup.
 func (m *Member) sendJoin(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.firstSent(now)
+	m.recordFirstSend(now)
 	m.state = MemberJoining
-	m.leads = false
-	request := m.request(JoinGroup)
-	request.Subscription = m.subscription()
+	m.isLeader = false
+	request := m.newRequest(JoinGroup)
+	request.Subscription = m.newSubscription()
 	m.joinSeq = request.Sequence
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
-// subscription is what the member says of itself. Java's eager sticky assignor
-// remembers the last assignment (StickyAssignor.java subscriptionUserData);
-// kgo's has forgotten it, as revoking clears it (consumer_group.go revoke).
-func (m *Member) subscription() *Subscription {
+// newSubscription returns the subscription that the member sends when joining. Java's eager sticky
+// assignor remembers the last assignment (StickyAssignor.java subscriptionUserData); kgo's does
+// not, because revoking clears it (consumer_group.go revoke).
+func (m *Member) newSubscription() *Subscription {
 	s := &Subscription{
 		Protocol:         m.cfg.Protocol,
 		SessionTimeout:   m.cfg.SessionTimeout,
@@ -142,75 +141,75 @@ func (m *Member) subscription() *Subscription {
 		Owned:            m.owned,
 		Generation:       m.generation,
 	}
-	if !m.cfg.kgo() && m.cfg.Protocol == scenario.Eager && m.cfg.Assignor == scenario.StickyAssignor {
-		s.Owned, s.Generation = m.previous, m.previousGeneration
+	if !m.cfg.isKgo() && m.cfg.Protocol == scenario.Eager && m.cfg.Assignor == scenario.StickyAssignor {
+		s.Owned, s.Generation = m.previousAssignment, m.previousGeneration
 	}
 	return s
 }
 
-// sendSync sends a SyncGroup: with the plan from the leader.
+// sendSync sends a SyncGroup, which carries the assignment if the member is the leader.
 func (m *Member) sendSync(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.firstSent(now)
+	m.recordFirstSend(now)
 	m.state = MemberSyncing
-	request := m.request(SyncGroup)
-	request.Plan = m.sending
+	request := m.newRequest(SyncGroup)
+	request.Plan = m.syncPlan
 	m.syncSeq = request.Sequence
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: request})
 }
 
-// sendAgain repeats the request that was under way when its connection broke.
-func (m *Member) sendAgain(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.resend = false
+// resendJoinOrSync resends the request that was in flight when the connection broke.
+func (m *Member) resendJoinOrSync(now sim.Time, out []MemberEffect) []MemberEffect {
+	m.needsResend = false
 	if m.joinSeq != 0 {
 		return m.sendJoin(now, out)
 	}
 	return m.sendSync(now, out)
 }
 
-// takeOver is onJoinComplete: the assignment of the generation becomes the
-// member's. A cooperative member that must give partitions up does so now and
-// joins again; kgo commits them first, Java has done so before it joined.
-func (m *Member) takeOver(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.synced, m.joined = false, now
-	m.prepare = true
-	m.retries, m.failures = 0, 0
-	mine := m.plan.Owned(m.key)
+// onJoinComplete applies the generation's assignment, like the Java method of that name. A
+// cooperative member that must give up partitions revokes them now and rejoins. kgo commits them
+// first, whereas Java already committed before joining.
+func (m *Member) onJoinComplete(now sim.Time, out []MemberEffect) []MemberEffect {
+	m.hasPendingAssignment, m.joinedAt = false, now
+	m.needsJoinPrepare = true
+	m.retries, m.sessionFailures = 0, 0
+	assignment := m.plan.Owned(m.key)
 	m.plan = nil
-	m.previous, m.previousGeneration = mine, m.generation
-	if m.cfg.kgo() {
+	m.previousAssignment, m.previousGeneration = assignment, m.generation
+	if m.cfg.isKgo() {
 		m.startHeartbeats(now)
 	}
-	gone := without(m.owned, mine)
-	if len(gone) == 0 {
-		return m.change(mine, out)
+	revoked := difference(m.owned, assignment)
+	if len(revoked) == 0 {
+		return m.setOwned(assignment, out)
 	}
-	if m.cfg.kgo() {
-		m.next = mine
-		return m.commitBefore(now, revokeAfterSync, gone, true, out)
+	if m.cfg.isKgo() {
+		m.nextAssignment = assignment
+		return m.commitBeforeRevoke(now, revokeAfterSync, revoked, true, out)
 	}
-	m.rejoin = true
-	return m.change(mine, out)
+	m.rejoinNeeded = true
+	return m.setOwned(assignment, out)
 }
 
-// change replaces what the member owns.
-func (m *Member) change(mine []int32, out []MemberEffect) []MemberEffect {
-	m.stale = false
-	if slices.Equal(m.owned, mine) { // as it is for most of them in most rebalances
+// setOwned replaces the member's partitions and emits the revoke and assign effects.
+func (m *Member) setOwned(assignment []int32, out []MemberEffect) []MemberEffect {
+	m.staleAssignment = false
+	if slices.Equal(m.owned, assignment) { // fast path: most members keep their assignment in most rebalances
 		return out
 	}
-	if gone := without(m.owned, mine); len(gone) > 0 {
-		out = append(out, MemberEffect{Kind: RevokePartitions, Partitions: gone})
+	if revoked := difference(m.owned, assignment); len(revoked) > 0 {
+		out = append(out, MemberEffect{Kind: RevokePartitions, Partitions: revoked})
 	}
-	added := without(mine, m.owned)
-	m.owned = mine
+	added := difference(assignment, m.owned)
+	m.owned = assignment
 	if len(added) > 0 {
 		out = append(out, MemberEffect{Kind: AssignPartitions, Partitions: added})
 	}
 	return out
 }
 
-// without is the partitions of a that are not in b; both ascend.
-func without(a, b []int32) []int32 {
+// difference returns the partitions in a that are not in b. Both must be sorted.
+func difference(a, b []int32) []int32 {
 	var rest []int32
 	for _, p := range a {
 		if _, found := slices.BinarySearch(b, p); !found {
@@ -221,48 +220,47 @@ func without(a, b []int32) []int32 {
 }
 
 func (m *Member) revokeAll(out []MemberEffect) []MemberEffect {
-	return m.change(nil, out)
+	return m.setOwned(nil, out)
 }
 
-// lose gives up what the member had without a say in it.
-func (m *Member) lose(out []MemberEffect) []MemberEffect {
+// losePartitions drops all of the member's partitions without committing.
+func (m *Member) losePartitions(out []MemberEffect) []MemberEffect {
 	if len(m.owned) > 0 {
 		out = append(out, MemberEffect{Kind: LosePartitions, Partitions: m.owned})
 	}
-	m.owned, m.stale = nil, false
+	m.owned, m.staleAssignment = nil, false
 	return out
 }
 
-// mayClose reports whether a close that was asked for can begin: kgo's waits
-// for the end of a join.
-func (m *Member) mayClose() bool {
-	if !m.closing || !m.running() || m.awaiting == revokeToClose {
+// canClose reports whether a requested close can begin. kgo waits for a join in progress to finish.
+func (m *Member) canClose() bool {
+	if !m.closing || !m.isRunning() || m.pendingRevocation == revokeToClose {
 		return false
 	}
-	if m.cfg.kgo() {
-		return m.awaiting == noRevocation && m.joinSeq == 0 && m.syncSeq == 0 && !m.synced
+	if m.cfg.isKgo() {
+		return m.pendingRevocation == noRevocation && m.joinSeq == 0 && m.syncSeq == 0 && !m.hasPendingAssignment
 	}
 	return true
 }
 
-// close begins to leave: commit, give everything back, say good-bye.
-func (m *Member) close(now sim.Time, out []MemberEffect) []MemberEffect {
-	if m.awaiting == revokeBeforeJoin || m.awaiting == revokeToReconcile {
-		m.awaiting = revokeToClose // the commit is under way already
+// beginClose starts the close sequence: commit offsets, revoke all partitions and leave the group.
+func (m *Member) beginClose(now sim.Time, out []MemberEffect) []MemberEffect {
+	if m.pendingRevocation == revokeBeforeJoin || m.pendingRevocation == revokeToReconcile {
+		m.pendingRevocation = revokeToClose // a commit is already in flight
 		return out
 	}
 	stable := m.state == MemberStable || m.state == MemberRejoining
 	if stable && m.generation != NoGeneration && len(m.owned) > 0 {
-		return m.commitBefore(now, revokeToClose, m.owned, true, out)
+		return m.commitBeforeRevoke(now, revokeToClose, m.owned, true, out)
 	}
 	return m.leave(out)
 }
 
-// leave ends the membership. A static member says nothing, nor does one of Kafka Streams, so that
-// its place is kept until its session ends.
+// leave ends the membership. Static members and Kafka Streams members send no LeaveGroup, so they
+// stay in the group until their session expires.
 func (m *Member) leave(out []MemberEffect) []MemberEffect {
 	if m.generation == NoGeneration || m.state != MemberStable && m.state != MemberRejoining {
-		out = m.lose(out)
+		out = m.losePartitions(out)
 	} else {
 		out = m.revokeAll(out)
 	}
@@ -273,16 +271,17 @@ func (m *Member) leave(out []MemberEffect) []MemberEffect {
 	return out
 }
 
-// sendLeave is maybeLeaveGroup. In the consumer protocol a static member says that it comes back.
+// sendLeave sends a LeaveGroup if appropriate (Java's maybeLeaveGroup). In the consumer protocol, a
+// static member sends one that marks its absence as temporary.
 func (m *Member) sendLeave(out []MemberEffect) []MemberEffect {
-	if m.cfg.assigned() {
-		if !m.coordinator || m.generation == NoGeneration {
+	if m.cfg.usesConsumerProtocol() {
+		if !m.hasCoordinator || m.generation == NoGeneration {
 			return out
 		}
-		return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.request(LeaveGroup)})
+		return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})
 	}
-	if m.cfg.Static || !m.coordinator || m.key.Incarnation == NoIncarnation || m.state == MemberUnjoined && !m.cfg.kgo() {
+	if m.cfg.Static || !m.hasCoordinator || m.key.Incarnation == NoIncarnation || m.state == MemberUnjoined && !m.cfg.isKgo() {
 		return out
 	}
-	return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.request(LeaveGroup)})
+	return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})
 }

@@ -2,25 +2,26 @@ package groups
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// respond handles an answer that is read now.
-func (m *Member) respond(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	if m.cfg.assigned() {
-		return m.onReported(now, r, out)
+// handleResponse dispatches a response that the client has just read.
+func (m *Member) handleResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
+	if m.cfg.usesConsumerProtocol() {
+		return m.onConsumerHeartbeatResponse(now, r, out)
 	}
 	switch r.Kind {
 	case JoinGroup:
-		return m.onJoinAnswer(now, r, out)
+		return m.onJoinResponse(now, r, out)
 	case SyncGroup:
-		return m.onSyncAnswer(now, r, out)
+		return m.onSyncResponse(now, r, out)
 	case GroupHeartbeat:
-		return m.onHeartbeatAnswer(now, r, out)
+		return m.onHeartbeatResponse(now, r, out)
 	case LeaveGroup, OffsetCommit:
 	}
 	return out
 }
 
-// onJoinAnswer is JoinGroupResponseHandler, and kgo's handleJoinResp.
-func (m *Member) onJoinAnswer(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
+// onJoinResponse handles a JoinGroup response (Java's JoinGroupResponseHandler, kgo's
+// handleJoinResp).
+func (m *Member) onJoinResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
 	if r.Sequence != m.joinSeq {
 		return out
 	}
@@ -33,130 +34,129 @@ func (m *Member) onJoinAnswer(now sim.Time, r GroupResponse, out []MemberEffect)
 		m.key, m.generation = r.Key, NoGeneration
 	case UnknownMemberID:
 		m.joinSeq = 0
-		if m.cfg.kgo() {
-			m.key.Incarnation, m.stale = NoIncarnation, len(m.owned) > 0
+		if m.cfg.isKgo() {
+			m.key.Incarnation, m.staleAssignment = NoIncarnation, len(m.owned) > 0
 		} else {
-			m.reset(true)
+			m.resetGeneration(true)
 		}
 	case RebalanceInProgress:
 		m.joinSeq = 0
 	case NotCoordinator, CoordinatorNotAvailable:
-		return m.loseCoordinator(now, out)
+		return m.markCoordinatorUnknown(now, out)
 	case CoordinatorLoading:
-		m.postpone(now)
+		m.retryJoinOrSyncLater(now)
 	case FencedInstanceID, InconsistentGroupProtocol, IllegalGeneration, FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
-		return m.die(r.Error, out)
+		return m.failFatally(r.Error, out)
 	}
 	return out
 }
 
-// enterGeneration goes on to the sync phase; the leader computes the plan.
+// enterGeneration starts the sync phase of a new generation. The leader computes the assignment.
 func (m *Member) enterGeneration(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
-	m.heard(now)
+	m.recordCoordinatorResponse(now)
 	m.key, m.generation = r.Key, r.Generation
-	m.born = m.sequence
-	m.leads = r.Leader == r.Key
-	m.sending = nil
+	m.generationStartSeq = m.sequence
+	m.isLeader = r.Leader == r.Key
+	m.syncPlan = nil
 	switch {
 	case r.Roster == nil || r.SkipAssignment:
 	case m.cfg.Assign != nil:
-		m.sending = m.cfg.Assign(r.Roster)
+		m.syncPlan = m.cfg.Assign(r.Roster)
 	default:
-		m.sending = division{m.cfg.Assignor, m.cfg.Protocol, m.cfg.Topics}.plan(m.known, r.Roster)
+		m.syncPlan = assignmentSpec{m.cfg.Assignor, m.cfg.Protocol, m.cfg.Topics}.assignKnown(m.knownPartitions, r.Roster)
 	}
-	m.assigned = m.known
-	if !m.cfg.kgo() {
+	m.assignmentSnapshot = m.knownPartitions
+	if !m.cfg.isKgo() {
 		m.startHeartbeats(now)
 	}
 	return m.sendSync(now, out)
 }
 
-// onSyncAnswer is SyncGroupResponseHandler, and kgo's joinAndSync.
-func (m *Member) onSyncAnswer(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
+// onSyncResponse handles a SyncGroup response (Java's SyncGroupResponseHandler, kgo's joinAndSync).
+func (m *Member) onSyncResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
 	if r.Sequence != m.syncSeq {
 		return out
 	}
 	switch r.Error {
 	case NoGroupError:
-		m.heard(now)
+		m.recordCoordinatorResponse(now)
 		m.syncSeq = 0
 		m.state = MemberStable
-		m.rejoin = false
-		m.plan, m.synced = r.Plan, true
+		m.rejoinNeeded = false
+		m.plan, m.hasPendingAssignment = r.Plan, true
 	case RebalanceInProgress:
 		m.syncSeq = 0
-		m.rejoin = true
+		m.rejoinNeeded = true
 	case NotCoordinator, CoordinatorNotAvailable:
-		return m.loseCoordinator(now, out)
+		return m.markCoordinatorUnknown(now, out)
 	case CoordinatorLoading:
-		// The Java client has no case for this error: it throws, and an application
-		// that polls on joins again.
-		m.postpone(now)
+		// The Java client does not handle this error. It throws an exception, and an application
+		// that keeps polling rejoins.
+		m.retryJoinOrSyncLater(now)
 	case UnknownMemberID, IllegalGeneration:
 		m.syncSeq = 0
-		if m.cfg.kgo() {
-			return m.breakSession(now, out)
+		if m.cfg.isKgo() {
+			return m.failSession(now, out)
 		}
-		m.reset(r.Error != IllegalGeneration)
+		m.resetGeneration(r.Error != IllegalGeneration)
 	case FencedInstanceID, InconsistentGroupProtocol, MemberIDRequired, FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
-		return m.die(r.Error, out)
+		return m.failFatally(r.Error, out)
 	}
 	return out
 }
 
-// reset is the Java client's resetStateOnResponseError: it is in no generation
-// any more and will join again. What it owns it loses only at its next poll:
-// until then it goes on with what may be somebody else's.
-func (m *Member) reset(forgetID bool) {
+// resetGeneration leaves the current generation and prepares to rejoin (Java's
+// resetStateOnResponseError). The member loses its partitions only at the next poll, so until then
+// it may process partitions that another member owns.
+func (m *Member) resetGeneration(forgetID bool) {
 	m.state = MemberUnjoined
 	m.generation = NoGeneration
 	if forgetID {
 		m.key.Incarnation = NoIncarnation
 	}
-	m.rejoin, m.prepare = true, true
-	m.leads = false
-	m.dropUnderWay()
+	m.rejoinNeeded, m.needsJoinPrepare = true, true
+	m.isLeader = false
+	m.clearInFlight()
 }
 
-// breakSession is what kgo does about any other error: everything is lost, and
-// after a pause it joins again under its old member id (consumer_group.go
-// manageFailWait). A revocation under way is waited for.
-func (m *Member) breakSession(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.givesUpAt = sim.Never
-	switch m.awaiting {
+// failSession handles a non-retriable error as kgo does: the member loses all partitions and, after
+// a backoff, rejoins with its old member id (consumer_group.go manageFailWait). A revocation in
+// progress finishes first.
+func (m *Member) failSession(now sim.Time, out []MemberEffect) []MemberEffect {
+	m.retryDeadline = sim.Never
+	switch m.pendingRevocation {
 	case revokeBeforeJoin, revokeAfterSync, revokeToReconcile:
-		m.broken = true
-		m.beatAt, m.fastBeatAt = sim.Never, sim.Never
+		m.sessionFailed = true
+		m.nextHeartbeatAt, m.earlyHeartbeatAt = sim.Never, sim.Never
 		return out
 	case revokeToClose:
 		return out
 	case noRevocation:
 	}
-	out = m.lose(out)
+	out = m.losePartitions(out)
 	m.state = MemberUnjoined
 	m.retries = 0
-	m.retryAt = now.Add(m.cfg.backoff(m.failures))
-	m.failures++
-	m.rejoin, m.prepare = true, false
-	m.leads = false
-	m.dropUnderWay()
+	m.retryAt = now.Add(m.cfg.backoff(m.sessionFailures))
+	m.sessionFailures++
+	m.rejoinNeeded, m.needsJoinPrepare = true, false
+	m.isLeader = false
+	m.clearInFlight()
 	return out
 }
 
-// dropUnderWay forgets the requests and answers of the generation that ended.
-func (m *Member) dropUnderWay() {
-	m.joinSeq, m.syncSeq, m.beatSeq = 0, 0, 0
-	m.resend, m.holding, m.synced = false, false, false
-	m.plan, m.sending = nil, nil
+// clearInFlight discards the requests and responses of the generation that ended.
+func (m *Member) clearInFlight() {
+	m.joinSeq, m.syncSeq, m.heartbeatSeq = 0, 0, 0
+	m.needsResend, m.hasHeldResponse, m.hasPendingAssignment = false, false, false
+	m.plan, m.syncPlan = nil, nil
 }
 
-// die ends the membership for good: another process has taken the instance id.
-// A kgo client joins again and again and is refused each time; the model leaves
-// that out.
-func (m *Member) die(err GroupError, out []MemberEffect) []MemberEffect {
-	out = m.lose(out)
+// failFatally ends the membership permanently, for example because another process took the
+// instance id. A real kgo client keeps rejoining and is rejected each time, which is not modelled.
+func (m *Member) failFatally(err GroupError, out []MemberEffect) []MemberEffect {
+	out = m.losePartitions(out)
 	m.state = MemberFenced
-	m.awaiting = noRevocation
-	m.dropUnderWay()
+	m.pendingRevocation = noRevocation
+	m.clearInFlight()
 	return append(out, MemberEffect{Kind: MemberFailed, Error: err})
 }

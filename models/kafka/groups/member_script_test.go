@@ -13,18 +13,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// TestMemberScripts plays the stories of testdata/member: one member, whose
-// environment is the script. Every command takes at=... (the time, which stays
-// until the next) and prints the effects. Commands:
+// TestMemberScripts runs the scripts in testdata/member, which drive a single member. Every command
+// accepts at=... to set the time, which then stays fixed, and prints the resulting effects. The
+// commands are:
 //
-//	new ...        as in the group scripts
+//	new ...  (as in the group scripts)
 //	start, poll, work, coordinator, disconnect, failed, revoked, close, wake
-//	answer kind=join|sync|heartbeat [error=...] [id=1] [generation=1] [leader]
-//	    [plan=(0,1,...)] [late]   the answer to the last such request, or with
-//	    late to the one before; plan: the partitions of the member, sync only
-//	commit error=...   an offset commit is sent, and answered so
-//	topics known=(...)   its metadata has so many partitions of each topic
+//	answer kind=join|sync|heartbeat [error=...] [id=1] [generation=1] [leader] [plan=(0,1,...)] [late]
+//	commit error=...
+//	topics known=(...)
 //	state
+//
+// The answer command responds to the last request of that kind, or with late to the one before;
+// plan lists the member's partitions in a sync response. The commit command sends an offset commit
+// and responds with the given error. The topics command sets the partition count of each topic in
+// the member's metadata.
 func TestMemberScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/member", func(t *testing.T, path string) {
 		t.Helper()
@@ -32,14 +35,14 @@ func TestMemberScripts(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				s = memberScript{m: scriptBus(t, d).members[0], sent: map[groups.GroupRequestKind][]groups.GroupRequest{}}
+				s = memberScript{m: newScriptSim(t, d).members[0], sent: map[groups.GroupRequestKind][]groups.GroupRequest{}}
 				return ""
 			}
 			s.now = sim.Time(kafkatest.DurationArg(t, d, "at", time.Duration(s.now)))
 			if d.Cmd == "state" {
 				return fmt.Sprintf("%v %v, generation %d, %v\n", s.m.Key(), s.m.State(), s.m.Generation(), s.m.Owned())
 			}
-			return s.tell(s.play(t, d))
+			return s.formatEffects(s.runCommand(t, d))
 		})
 	})
 }
@@ -50,7 +53,7 @@ type memberScript struct {
 	sent map[groups.GroupRequestKind][]groups.GroupRequest
 }
 
-func (s *memberScript) play(t *testing.T, d *datadriven.TestData) []groups.MemberEffect {
+func (s *memberScript) runCommand(t *testing.T, d *datadriven.TestData) []groups.MemberEffect {
 	t.Helper()
 	switch d.Cmd {
 	case "start":
@@ -76,22 +79,22 @@ func (s *memberScript) play(t *testing.T, d *datadriven.TestData) []groups.Membe
 		for _, n := range kafkatest.NumbersArg(t, d, "known") {
 			known = append(known, groups.TopicPartitions(n))
 		}
-		return s.m.OnTopics(s.now, known, nil)
+		return s.m.OnTopicMetadata(s.now, known, nil)
 	case "answer":
-		return s.m.OnResponse(s.now, s.answer(t, d), nil)
+		return s.m.OnResponse(s.now, s.buildResponse(t, d), nil)
 	case "commit":
-		request, refused := s.m.CommitRequest()
-		if refused != groups.NoGroupError {
-			return []groups.MemberEffect{{Kind: groups.MemberFailed, Error: refused}}
+		request, commitErr := s.m.CommitRequest()
+		if commitErr != groups.NoGroupError {
+			return []groups.MemberEffect{{Kind: groups.MemberFailed, Error: commitErr}}
 		}
-		return s.m.OnCommitResponse(s.now, request, groupErrorNamed(t, kafkatest.WordArg(d, "error", "NONE")), nil)
+		return s.m.OnCommitResponse(s.now, request, parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")), nil)
 	default:
 		t.Fatalf("%s: no command %q", d.Pos, d.Cmd)
 		return nil
 	}
 }
 
-func (s *memberScript) answer(t *testing.T, d *datadriven.TestData) groups.GroupResponse {
+func (s *memberScript) buildResponse(t *testing.T, d *datadriven.TestData) groups.GroupResponse {
 	t.Helper()
 	kind := map[string]groups.GroupRequestKind{
 		"join": groups.JoinGroup, "sync": groups.SyncGroup, "heartbeat": groups.GroupHeartbeat,
@@ -102,7 +105,7 @@ func (s *memberScript) answer(t *testing.T, d *datadriven.TestData) groups.Group
 		request = requests[len(requests)-2]
 	}
 	response := groups.GroupResponse{
-		Kind: kind, Sequence: request.Sequence, Error: groupErrorNamed(t, kafkatest.WordArg(d, "error", "NONE")),
+		Kind: kind, Sequence: request.Sequence, Error: parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")),
 		Key: request.Key, Generation: groups.Generation(kafkatest.NumberArg(t, d, "generation", 1)), Leader: groups.NoMember(),
 	}
 	if id := kafkatest.NumberArg(t, d, "id", 0); id > 0 {
@@ -125,7 +128,7 @@ func (s *memberScript) answer(t *testing.T, d *datadriven.TestData) groups.Group
 	return response
 }
 
-func (s *memberScript) tell(effects []groups.MemberEffect) string {
+func (s *memberScript) formatEffects(effects []groups.MemberEffect) string {
 	var text strings.Builder
 	for _, e := range effects {
 		switch e.Kind {

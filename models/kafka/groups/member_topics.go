@@ -7,57 +7,59 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// OnTopics says how many partitions of each topic the client's metadata has, which are
-// the first ones. The caller does not change known later.
-func (m *Member) OnTopics(now sim.Time, known []TopicPartitions, out []MemberEffect) []MemberEffect {
-	m.known = known
-	if !m.running() {
+// OnTopicMetadata sets the number of partitions of each topic in the client's metadata; these are
+// always the lowest-numbered partitions. The caller must not modify known afterwards.
+func (m *Member) OnTopicMetadata(now sim.Time, known []TopicPartitions, out []MemberEffect) []MemberEffect {
+	m.knownPartitions = known
+	if !m.isRunning() {
 		return out
 	}
-	return m.settle(now, out)
+	return m.advance(now, out)
 }
 
-// outgrown reports whether a topic has got partitions since the member assigned the
-// others. Only the leader joins again for that (ConsumerCoordinator.rejoinNeededOrPending,
-// assignmentSnapshot; kgo consumer_group.go findNewAssignments).
-func (m *Member) outgrown() bool {
-	return m.leads && m.state == MemberStable && !slices.Equal(m.assigned, m.known)
+// hasUnassignedPartitions reports whether a topic has gained partitions since this member, as
+// leader, computed the assignment. Only the leader rejoins for that reason
+// (ConsumerCoordinator.rejoinNeededOrPending, assignmentSnapshot; kgo consumer_group.go
+// findNewAssignments).
+func (m *Member) hasUnassignedPartitions() bool {
+	return m.isLeader && m.state == MemberStable && !slices.Equal(m.assignmentSnapshot, m.knownPartitions)
 }
 
-// A division is how a group's partitions are divided among its members.
-type division struct {
+// An assignmentSpec holds the settings that determine how a group's partitions are assigned.
+type assignmentSpec struct {
 	assignor scenario.Assignor
 	protocol scenario.Protocol
-	topics   []TopicPartitions // with those that come later
+	topics   []TopicPartitions // partition counts, including partitions that are added later
 }
 
-// plan divides the partitions of which somebody knows, nil being all. The assignors number those alone.
-func (d division) plan(known []TopicPartitions, roster *Roster) *Plan {
+// assignKnown assigns the partitions counted in known, or all partitions if known is nil. It
+// renumbers them contiguously for the assignor and maps the result back.
+func (d assignmentSpec) assignKnown(known []TopicPartitions, roster *Roster) *Plan {
 	if known == nil {
 		return Assign(d.assignor, d.protocol, roster, d.topics)
 	}
-	var there []int32 // the group's numbers of them, ascending
+	var knownIDs []int32 // group-wide numbers of the known partitions, ascending
 	first := int32(0)
 	for i, total := range d.topics {
 		for p := range int32(known[i]) {
-			there = append(there, first+p)
+			knownIDs = append(knownIDs, first+p)
 		}
 		first += int32(total)
 	}
-	narrow := &Roster{Members: slices.Clone(roster.Members)}
-	for i := range narrow.Members {
+	renumbered := &Roster{Members: slices.Clone(roster.Members)}
+	for i := range renumbered.Members {
 		var owned []int32
 		for _, p := range roster.Members[i].Owned {
-			if at, found := slices.BinarySearch(there, p); found {
+			if at, found := slices.BinarySearch(knownIDs, p); found {
 				owned = append(owned, int32(at))
 			}
 		}
-		narrow.Members[i].Owned = owned
+		renumbered.Members[i].Owned = owned
 	}
-	plan := Assign(d.assignor, d.protocol, narrow, known)
-	owners := unassigned(d.topics)
-	for at, p := range there {
+	plan := Assign(d.assignor, d.protocol, renumbered, known)
+	owners := newUnassignedOwners(d.topics)
+	for at, p := range knownIDs {
 		owners[p] = plan.Owners[at]
 	}
-	return Plan{Members: plan.Members, Owners: owners}.sorted()
+	return Plan{Members: plan.Members, Owners: owners}.withMemberIndex()
 }

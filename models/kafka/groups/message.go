@@ -8,30 +8,28 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// MemberID is the index of a consumer instance in its group, from 0. It is the
-// same for every life of the instance; with static membership it is the
-// group.instance.id.
+// MemberID is the index of a consumer instance in its group, starting at 0. It stays the same
+// across restarts; with static membership it serves as the group.instance.id.
 type MemberID int32
 
-// Incarnation numbers the member ids that a coordinator gave out, over all
-// instances of a group, from 1. NoIncarnation is Kafka's empty member id: an
-// instance that has none yet.
+// Incarnation numbers the member ids that a coordinator has issued across all instances of a group,
+// starting at 1. An instance without a member id has NoIncarnation.
 type Incarnation int32
 
-// NoIncarnation is the empty member id.
+// NoIncarnation represents Kafka's empty member id.
 const NoIncarnation Incarnation = 0
 
-// A MemberKey is Kafka's member.id. A dynamic instance that comes back is
-// somebody new, and its former self stays in the group until its session ends.
+// A MemberKey is Kafka's member.id. A dynamic instance that restarts is a new member, and its old
+// member stays in the group until its session expires.
 type MemberKey struct {
 	Member      MemberID
 	Incarnation Incarnation
 }
 
-// NoMember is the key of nobody.
+// NoMember returns the key that represents the absence of a member.
 func NoMember() MemberKey { return MemberKey{Member: -1} }
 
-// String prints the key as m2#7: instance 2, seventh id given out.
+// String formats the key as in m2#7, which means instance 2 with the seventh id issued.
 func (k MemberKey) String() string {
 	switch {
 	case k == NoMember():
@@ -43,8 +41,8 @@ func (k MemberKey) String() string {
 	}
 }
 
-// compare orders keys as the model orders member ids. Kafka's are random within
-// a client id, so any fixed order is one that could have been drawn.
+// compare defines the order of member ids. Kafka's ids are random within a client id, so any fixed
+// order is a possible one.
 func (k MemberKey) compare(other MemberKey) int {
 	if k.Member != other.Member {
 		return int(k.Member) - int(other.Member)
@@ -55,21 +53,21 @@ func (k MemberKey) compare(other MemberKey) int {
 // Generation numbers the completed join phases of a group, from 1.
 type Generation int32
 
-// NoGeneration is -1 on the wire: not in a generation.
+// NoGeneration means that a member is not in a generation. It is -1 in the Kafka protocol.
 const NoGeneration Generation = -1
 
-// A Subscription is what a member tells the group's leader about itself, and
-// the timeouts it asks for. It is not changed once sent.
+// A Subscription holds the metadata that a member sends to the group leader, and the timeouts it
+// requests. It is immutable once sent.
 type Subscription struct {
 	Protocol         scenario.Protocol
 	SessionTimeout   time.Duration // session.timeout.ms, positive
 	RebalanceTimeout time.Duration // Java max.poll.interval.ms, kgo RebalanceTimeout; positive
-	Owned            []int32       // partitions that it has (eager sticky: had), ascending; never changed
-	Generation       Generation    // the generation in which it got them
+	Owned            []int32       // owned partitions (eager sticky: previously owned); sorted and immutable
+	Generation       Generation    // generation in which Owned was assigned
 }
 
-// matches reports whether the metadata of two JoinGroup requests is equal byte
-// by byte (ClassicGroupMember.matches): timeouts are not part of it.
+// matches reports whether the metadata of two JoinGroup requests is identical
+// (ClassicGroupMember.matches). Timeouts are not compared.
 func (s *Subscription) matches(other *Subscription) bool {
 	if s.Protocol != other.Protocol || s.Generation != other.Generation || len(s.Owned) != len(other.Owned) {
 		return false
@@ -82,11 +80,11 @@ func (s *Subscription) matches(other *Subscription) bool {
 	return true
 }
 
-// GroupRequestKind is a request of a member to its coordinator.
+// GroupRequestKind is the type of a request from a member to its coordinator.
 type GroupRequestKind uint8
 
-// Requests of the group protocols. In the consumer protocol GroupHeartbeat is a
-// ConsumerGroupHeartbeat, and LeaveGroup one with the epoch that says good-bye.
+// Request types of the group protocols. In the consumer protocol, GroupHeartbeat is a
+// ConsumerGroupHeartbeat, and LeaveGroup is a ConsumerGroupHeartbeat with the leave epoch.
 const (
 	JoinGroup GroupRequestKind = iota + 1
 	SyncGroup
@@ -95,7 +93,7 @@ const (
 	OffsetCommit
 )
 
-// String is the name of the request in Kafka's protocol.
+// String returns the name of the request in Kafka's protocol.
 func (k GroupRequestKind) String() string {
 	switch k {
 	case JoinGroup:
@@ -113,41 +111,40 @@ func (k GroupRequestKind) String() string {
 	}
 }
 
-// A GroupRequest is a request of a member to its coordinator, as it travels.
-// Values behind its pointers are never changed: a copy is a message.
+// A GroupRequest is a request from a member to its coordinator. The values it points to are
+// immutable, so a shallow copy can serve as a message.
 type GroupRequest struct {
-	Kind         GroupRequestKind
-	Static       bool // group.instance.id given
-	Assigned     bool // it is one of the consumer protocol
-	Key          MemberKey
-	Generation   Generation    // all but JoinGroup; consumer protocol: the member's epoch, 0 to join
-	Sequence     uint32        // returned in the response; counts the instance's requests
-	Subscription *Subscription // JoinGroup; consumer protocol: nil where the member has what it had
-	Plan         *Plan         // SyncGroup of the leader; nil from a follower
+	Kind               GroupRequestKind
+	Static             bool // group.instance.id is set
+	IsConsumerProtocol bool // the request belongs to the KIP-848 consumer protocol
+	Key                MemberKey
+	Generation         Generation    // unused in JoinGroup; in the consumer protocol the member epoch, 0 to join
+	Sequence           uint32        // per-instance request counter, echoed in the response
+	Subscription       *Subscription // set in JoinGroup; in the consumer protocol, nil if the owned partitions are unchanged
+	Plan               *Plan         // set in the leader's SyncGroup; nil from other members
 }
 
 // GroupError is the error of a group response.
 type GroupError uint8
 
-// Errors of the group protocols, by Kafka's names. NoGroupError is
-// success.
+// Error codes of the group protocols, named as in Kafka. NoGroupError means success.
 const (
 	NoGroupError GroupError = iota
 	UnknownMemberID
 	IllegalGeneration
 	RebalanceInProgress
 	FencedInstanceID
-	MemberIDRequired // JoinGroup without a member id: come again with the one in the response (KIP-394)
+	MemberIDRequired // JoinGroup had no member id; retry with the id in the response (KIP-394)
 	InconsistentGroupProtocol
 	NotCoordinator
 	CoordinatorNotAvailable
 	CoordinatorLoading // COORDINATOR_LOAD_IN_PROGRESS
-	FencedMemberEpoch  // this and what follows: of the consumer protocol
+	FencedMemberEpoch  // this and the following errors belong to the consumer protocol
 	StaleMemberEpoch
 	UnreleasedInstanceID
 )
 
-// String is the error's name in Kafka's protocol.
+// String returns the error's name in Kafka's protocol.
 func (e GroupError) String() string {
 	switch e {
 	case NoGroupError:
@@ -181,75 +178,76 @@ func (e GroupError) String() string {
 	}
 }
 
-// A GroupResponse answers the GroupRequest with the same instance and Sequence.
-// Values behind its pointers are never changed.
+// A GroupResponse is the response to the GroupRequest with the same instance and Sequence. The
+// values it points to are immutable.
 type GroupResponse struct {
 	Kind           GroupRequestKind
 	Error          GroupError
-	SkipAssignment bool       // JoinGroup to a static leader that came back: keep the plan (KIP-814)
-	Key            MemberKey  // whom it answers; on MemberIDRequired with the id to use
-	Generation     Generation // JoinGroup; consumer protocol: the member's epoch
-	Leader         MemberKey  // JoinGroup
+	SkipAssignment bool       // JoinGroup: a returning static leader must keep the current assignment (KIP-814)
+	Key            MemberKey  // the recipient; with MemberIDRequired, the id to retry with
+	Generation     Generation // set for JoinGroup; in the consumer protocol the member epoch
+	Leader         MemberKey  // set for JoinGroup
 	Sequence       uint32
-	Roster         *Roster     // JoinGroup to the leader; nil to a follower
-	Plan           *Plan       // SyncGroup; nil is an empty assignment
-	Assignment     *Assignment // consumer protocol; nil: as before
+	Roster         *Roster     // set in the leader's JoinGroup response; nil for other members
+	Plan           *Plan       // set for SyncGroup; nil is an empty assignment
+	Assignment     *Assignment // consumer protocol only; nil if unchanged
 }
 
-// An Assignment is the partitions that a coordinator gives a member, ascending.
+// An Assignment holds the partitions that a coordinator assigns to a member, in ascending order.
 type Assignment struct{ Partitions []int32 }
 
-// A Roster is the members of a generation as its leader is told: static ones
-// first, each sort by key.
+// A Roster lists the members of a generation for the group leader: static members first, then
+// dynamic members, each sorted by key.
 type Roster struct {
 	Members []MemberSubscription
 }
 
-// A Plan is the assignment of one generation. By construction a partition has
-// at most one owner in it.
+// A Plan is the partition assignment of one generation. By construction, each partition has at most
+// one owner.
 type Plan struct {
 	Members []MemberKey
 	Owners  []Owner // by partition: an index in Members, or NoOwner
 
-	owned [][]int32 // by member: its partitions, ascending; nil: not sorted yet
+	partitionsByMember [][]int32 // each member's partitions, ascending; nil until withMemberIndex builds it
 }
 
-// sorted is the plan with its partitions sorted by member, as each of them will ask.
-func (p Plan) sorted() *Plan {
+// withMemberIndex returns a copy of the plan with the partitions indexed by member, since every
+// member will look up its own.
+func (p Plan) withMemberIndex() *Plan {
 	counts := make([]int, len(p.Members))
 	for _, owner := range p.Owners {
 		if owner != NoOwner {
 			counts[owner]++
 		}
 	}
-	p.owned = make([][]int32, len(p.Members))
+	p.partitionsByMember = make([][]int32, len(p.Members))
 	all := make([]int32, len(p.Owners))
 	for i, n := range counts {
-		p.owned[i], all = all[:0:n], all[n:]
+		p.partitionsByMember[i], all = all[:0:n], all[n:]
 	}
 	for partition, owner := range p.Owners {
 		if owner != NoOwner {
-			p.owned[owner] = append(p.owned[owner], int32(partition))
+			p.partitionsByMember[owner] = append(p.partitionsByMember[owner], int32(partition))
 		}
 	}
 	return &p
 }
 
-// Owned are the partitions of key, ascending; they are the plan's. A nil plan assigns
-// nothing.
+// Owned returns the partitions assigned to key, in ascending order. The caller must not modify the
+// slice. A nil plan assigns nothing.
 func (p *Plan) Owned(key MemberKey) []int32 {
 	if p == nil {
 		return nil
 	}
-	if p.owned != nil {
-		i, found := slices.BinarySearchFunc(p.Members, key, MemberKey.compare) // mostly they are in order
+	if p.partitionsByMember != nil {
+		i, found := slices.BinarySearchFunc(p.Members, key, MemberKey.compare) // Members is usually sorted
 		if !found {
 			i = slices.Index(p.Members, key)
 		}
 		if i < 0 {
 			return nil
 		}
-		return p.owned[i]
+		return p.partitionsByMember[i]
 	}
 	var owned []int32
 	for i, owner := range p.Owners {
@@ -260,9 +258,9 @@ func (p *Plan) Owned(key MemberKey) []int32 {
 	return owned
 }
 
-// renamed is the plan with one member's key replaced: the new life of a static
-// member takes over its assignment.
-func (p *Plan) renamed(from, to MemberKey) *Plan {
+// withMemberRenamed returns a copy of the plan with one member's key replaced, so that a static
+// member's new incarnation takes over its assignment.
+func (p *Plan) withMemberRenamed(from, to MemberKey) *Plan {
 	if p == nil {
 		return nil
 	}
@@ -273,5 +271,5 @@ func (p *Plan) renamed(from, to MemberKey) *Plan {
 		}
 		members[i] = key
 	}
-	return &Plan{Members: members, Owners: p.Owners, owned: p.owned}
+	return &Plan{Members: members, Owners: p.Owners, partitionsByMember: p.partitionsByMember}
 }

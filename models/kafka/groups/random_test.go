@@ -14,9 +14,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// randomBus draws a group: client, protocol (one of the classic kind, unless it is to be the consumer
-// protocol), timeouts, topics, 1 to 6 members, messages of 0.1 to 20 ms.
-func randomBus(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *groupBus {
+// randomGroupSim builds a group with a random client, timeouts and topics, 1 to 6 members, and
+// message delays of 0.1 to 20 ms. It picks a random classic protocol unless protocol is the
+// consumer protocol.
+func randomGroupSim(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *groupSim {
 	t.Helper()
 	cfg := groups.MemberConfig{
 		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
@@ -46,20 +47,20 @@ func randomBus(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *groupBus
 	}
 	group := groups.GroupConfig{InitialRebalanceDelay: time.Duration(r.IntN(2)) * 3 * time.Second}
 	group.AssignmentInterval = group.InitialRebalanceDelay / 3
-	return newGroupBus(t, group, members, func() time.Duration {
+	return newGroupSim(t, group, members, func() time.Duration {
 		return 100*time.Microsecond + time.Duration(r.Int64N(int64(20*time.Millisecond)))
 	})
 }
 
-// churn does something to the group: what a consumer that obeys revocation may
-// live through. Work stays below the session, so that nobody is expelled while
-// it keeps partitions; a member that is cut off is then somebody who crashed.
-func churn(b *groupBus, r *rand.Rand) {
+// injectRandomEvent applies a random event that a consumer that honours revocations can survive.
+// Processing time stays below the session timeout, so no member is evicted while it still holds
+// partitions; a member that is cut off is modelled as a crash.
+func injectRandomEvent(b *groupSim, r *rand.Rand) {
 	i := r.IntN(len(b.members))
-	running := takesPart(b.members[i])
+	running := isParticipating(b.members[i])
 	switch action := r.IntN(20); {
 	case action < 6 && !running:
-		if b.now > b.migrates {
+		if b.now > b.migrateAt {
 			b.migrate(i)
 		}
 		b.start(i)
@@ -68,116 +69,120 @@ func churn(b *groupBus, r *rand.Rand) {
 	case action < 10 && running:
 		b.close(i)
 	case action < 15 && running:
-		b.work(i, time.Duration(r.Int64N(int64(30*time.Second))))
+		b.processRecords(i, time.Duration(r.Int64N(int64(30*time.Second))))
 	case action < 17 && running:
-		b.memberDid(i, b.members[i].OnDisconnect(b.now, nil))
+		b.applyMemberEffects(i, b.members[i].OnDisconnect(b.now, nil))
 	case action < 18:
 		b.failCoordinator(time.Duration(r.Int64N(int64(5 * time.Second))))
 	case action < 19:
 		b.storeError = groups.CoordinatorNotAvailable
-		b.after(2*time.Second, func() { b.storeError = groups.NoGroupError })
+		b.scheduleAfter(2*time.Second, func() { b.storeError = groups.NoGroupError })
 	}
 }
 
-// takesPart reports whether a member's process has a client that is not out of the group for good.
-func takesPart(m *groups.Member) bool {
+// isParticipating reports whether a member is running and has not left the group or been fenced.
+func isParticipating(m *groups.Member) bool {
 	return m.State() != groups.MemberDown && m.State() != groups.MemberLeft && m.State() != groups.MemberFenced
 }
 
-// TestGroupConverges: under random churn no two members consume a partition at
-// once, and when it stops every partition is soon owned by exactly one member, in
-// one generation, as the plan says.
-func TestGroupConverges(t *testing.T) { converges(t, scenario.Eager, sim.Never) }
+// Under random churn, no two members consume a partition at the same time. Soon after the churn
+// stops, all members are in one generation and every partition has exactly the owner given by the
+// plan.
+func TestGroupConverges(t *testing.T) { testConvergence(t, scenario.Eager, sim.Never) }
 
-// TestConsumerGroupConverges: the same in the consumer protocol.
-func TestConsumerGroupConverges(t *testing.T) { converges(t, scenario.ConsumerProtocol, sim.Never) }
-
-// TestMigratingGroupConverges: and where members that start in the last two minutes have the consumer protocol.
-func TestMigratingGroupConverges(t *testing.T) {
-	converges(t, scenario.Eager, sim.Time(8*time.Minute))
+// A group that uses the consumer protocol also converges after random churn.
+func TestConsumerGroupConverges(t *testing.T) {
+	testConvergence(t, scenario.ConsumerProtocol, sim.Never)
 }
 
-func converges(t *testing.T, protocol scenario.Protocol, migrates sim.Time) {
+// A classic group also converges if the members that start in the last two minutes use the consumer
+// protocol.
+func TestMigratingGroupConverges(t *testing.T) {
+	testConvergence(t, scenario.Eager, sim.Time(8*time.Minute))
+}
+
+func testConvergence(t *testing.T, protocol scenario.Protocol, migrateAt sim.Time) {
 	t.Helper()
-	for seed := range effort.Choose[uint64](100, 400, 400) {
+	for seed := range effort.ByTestMode[uint64](100, 400, 400) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 1))
-			b := randomBus(t, r, protocol)
-			b.migrates = migrates
+			b := randomGroupSim(t, r, protocol)
+			b.migrateAt = migrateAt
 			for b.now < sim.Time(10*time.Minute) {
-				b.run(b.now.Add(time.Duration(r.Int64N(int64(12 * time.Second)))))
-				churn(b, r)
+				b.runUntil(b.now.Add(time.Duration(r.Int64N(int64(12 * time.Second)))))
+				injectRandomEvent(b, r)
 			}
-			// The longest wait is a session, a rebalance that waits for work, and one
-			// more for what is withheld; twice that leaves room for a failed record.
-			b.run(b.now.Add(6 * time.Minute))
-			if !takesPart(b.members[0]) {
+			// Convergence takes at most a session timeout, a rebalance that waits for processing,
+			// and a second rebalance for withheld partitions. Waiting twice that long allows for a
+			// failed write.
+			b.runUntil(b.now.Add(6 * time.Minute))
+			if !isParticipating(b.members[0]) {
 				b.start(0)
-				b.run(b.now.Add(6 * time.Minute))
+				b.runUntil(b.now.Add(6 * time.Minute))
 			}
 			if len(b.overlaps) > 0 {
-				t.Errorf("%s\n%s", b.overlaps[0], b.said())
+				t.Errorf("%s\n%s", b.overlaps[0], b.drainLog())
 			}
 			checkConverged(t, b)
 		})
 	}
 }
 
-func checkConverged(t *testing.T, b *groupBus) {
+func checkConverged(t *testing.T, b *groupSim) {
 	t.Helper()
 	if b.group.State() != groups.GroupStable {
-		t.Fatalf("the group is %v\n%s%s", b.group.State(), b.said(), show(b))
+		t.Fatalf("the group is %v\n%s%s", b.group.State(), b.drainLog(), formatGroup(b))
 	}
 	for p, holders := range b.holders {
 		if len(holders) != 1 {
-			t.Fatalf("partition %d is consumed by %v\n%s%s", p, holders, b.said(), show(b))
+			t.Fatalf("partition %d is consumed by %v\n%s%s", p, holders, b.drainLog(), formatGroup(b))
 		}
 	}
 	for i, m := range b.members {
-		if !takesPart(m) {
+		if !isParticipating(m) {
 			continue
 		}
 		if m.State() != groups.MemberStable || m.Generation() != b.group.Generation() {
 			t.Fatalf("member %d is %v in generation %d, the group in %d", i, m.State(), m.Generation(), b.group.Generation())
 		}
-		if planned := b.group.Plan().Owned(m.Key()); !slices.Equal(planned, m.Owned()) {
+		if planned := b.group.CurrentPlan().Owned(m.Key()); !slices.Equal(planned, m.Owned()) {
 			t.Fatalf("member %d has %v, planned is %v", i, m.Owned(), planned)
 		}
 	}
 }
 
-// TestGroupIsDeterministic: the same seed tells the same story.
+// The same seed produces the same event log.
 func TestGroupIsDeterministic(t *testing.T) {
-	story := func() string {
+	runOnce := func() string {
 		r := rand.New(rand.NewPCG(5, 1))
-		b := randomBus(t, r, scenario.Eager)
+		b := randomGroupSim(t, r, scenario.Eager)
 		for range 60 {
-			b.run(b.now.Add(5 * time.Second))
-			churn(b, r)
+			b.runUntil(b.now.Add(5 * time.Second))
+			injectRandomEvent(b, r)
 		}
-		return b.said()
+		return b.drainLog()
 	}
-	if first, second := story(), story(); first != second {
+	if first, second := runOnce(), runOnce(); first != second {
 		t.Errorf("two runs differ:\n%s\n---\n%s", first, second)
 	}
 }
 
-// TestHeartbeatsAllocateNothing: the steady state of a group, both sides.
+// Steady-state heartbeats allocate nothing in either the member or the coordinator.
 func TestHeartbeatsAllocateNothing(t *testing.T) {
-	b := newGroupBus(t, groups.GroupConfig{}, []groups.MemberConfig{{
+	b := newGroupSim(t, groups.GroupConfig{}, []groups.MemberConfig{{
 		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
 		Topics: []groups.TopicPartitions{6}, SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
 		MaxPollInterval: 5 * time.Minute, RebalanceTimeout: 5 * time.Minute, RequestTimeout: 30 * time.Second,
 		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second,
 	}}, func() time.Duration { return time.Millisecond })
 	b.start(0)
-	b.run(sim.Time(10 * time.Second))
+	b.runUntil(sim.Time(10 * time.Second))
 	if len(b.members[0].Owned()) != 6 {
 		t.Fatalf("the member has %v", b.members[0].Owned())
 	}
 	now := b.now
 	memberEffects, groupEffects := make([]groups.MemberEffect, 0, 8), make([]groups.GroupEffect, 0, 8)
-	beats := 0
+	heartbeats := 0
 	allocations := testing.AllocsPerRun(1000, func() {
 		now = now.Add(3 * time.Second)
 		memberEffects = b.members[0].OnWake(now, memberEffects[:0])
@@ -185,22 +190,21 @@ func TestHeartbeatsAllocateNothing(t *testing.T) {
 			if e.Kind != groups.SendToCoordinator {
 				continue
 			}
-			beats++
+			heartbeats++
 			groupEffects = b.group.OnRequest(now, e.Request, groupEffects[:0])
-			for _, answer := range groupEffects {
-				if answer.Kind == groups.GroupRespond {
-					memberEffects = b.members[0].OnResponse(now, answer.Response, memberEffects[:0])
+			for _, effect := range groupEffects {
+				if effect.Kind == groups.GroupRespond {
+					memberEffects = b.members[0].OnResponse(now, effect.Response, memberEffects[:0])
 				}
 			}
 		}
 	})
-	if allocations != 0 || beats < 1000 {
-		t.Errorf("%v allocations a heartbeat, %d heartbeats", allocations, beats)
+	if allocations != 0 || heartbeats < 1000 {
+		t.Errorf("%v allocations a heartbeat, %d heartbeats", allocations, heartbeats)
 	}
 }
 
-// TestMemberNames: states, errors and requests print as Kafka names them.
-func TestMemberNames(t *testing.T) {
+func TestRequestAndStateNamesMatchKafka(t *testing.T) {
 	var text strings.Builder
 	for k := groups.JoinGroup; k <= groups.OffsetCommit; k++ {
 		fmt.Fprintf(&text, "%v ", k)

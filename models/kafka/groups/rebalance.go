@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// rebalanceOrComplete is maybePrepareRebalanceOrCompleteJoin.
-func (g *Group) rebalanceOrComplete(now sim.Time, out []GroupEffect) []GroupEffect {
+// prepareRebalanceOrCompleteJoin starts a rebalance, or tries to complete the join phase of the
+// current one (maybePrepareRebalanceOrCompleteJoin).
+func (g *Group) prepareRebalanceOrCompleteJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 	switch g.state {
 	case GroupEmpty, GroupCompletingRebalance, GroupStable:
 		return g.prepareRebalance(now, out)
@@ -19,37 +20,36 @@ func (g *Group) rebalanceOrComplete(now sim.Time, out []GroupEffect) []GroupEffe
 	return out
 }
 
-// transition enters a state.
-func (g *Group) transition(to GroupState) {
-	g.previous, g.state = g.state, to
+func (g *Group) transitionTo(to GroupState) {
+	g.previousState, g.state = g.state, to
 }
 
-// prepareRebalance opens a join phase. Only a group that was empty waits for
+// prepareRebalance starts a join phase. Only a group that was empty waits for
 // group.initial.rebalance.delay.ms.
 func (g *Group) prepareRebalance(now sim.Time, out []GroupEffect) []GroupEffect {
 	if g.state == GroupCompletingRebalance {
 		g.plan = nil
 		for i := range g.members {
-			out = g.releaseSync(now, i, RebalanceInProgress, out)
+			out = g.completeSyncAndRenewSession(now, i, RebalanceInProgress, out)
 		}
 	}
 	g.endSyncPhase()
 	initial := g.state == GroupEmpty
-	g.transition(GroupPreparingRebalance)
+	g.transitionTo(GroupPreparingRebalance)
 	if !initial {
-		g.initial = false
-		if g.allJoined() {
+		g.isInitialRebalance = false
+		if g.haveAllJoined() {
 			return g.completeJoin(now, out)
 		}
-		return g.armJoin(now.Add(g.rebalanceTimeout()), out)
+		return g.setJoinDeadline(now.Add(g.rebalanceTimeout()), out)
 	}
-	g.initial = true
+	g.isInitialRebalance = true
 	g.initialDelay = g.cfg.InitialRebalanceDelay
 	g.initialRemaining = max(g.rebalanceTimeout()-g.cfg.InitialRebalanceDelay, 0)
-	return g.armJoin(now.Add(g.initialDelay), out)
+	return g.setJoinDeadline(now.Add(g.initialDelay), out)
 }
 
-// rebalanceTimeout is the largest of the members'.
+// rebalanceTimeout returns the largest rebalance timeout of any member.
 func (g *Group) rebalanceTimeout() time.Duration {
 	longest := time.Duration(0)
 	for i := range g.members {
@@ -58,87 +58,87 @@ func (g *Group) rebalanceTimeout() time.Duration {
 	return longest
 }
 
-func (g *Group) armJoin(at sim.Time, out []GroupEffect) []GroupEffect {
-	if !g.join.set(at) {
+func (g *Group) setJoinDeadline(at sim.Time, out []GroupEffect) []GroupEffect {
+	if !g.joinDeadline.set(at) {
 		return out
 	}
-	return append(out, wake(JoinTimer, NoMember(), at))
+	return append(out, newWakeEffect(JoinTimer, NoMember(), at))
 }
 
-// endSyncPhase is removeSyncExpiration.
+// endSyncPhase cancels the sync timeout (removeSyncExpiration).
 func (g *Group) endSyncPhase() {
 	for i := range g.members {
 		g.members[i].pendingSync = false
 	}
-	g.sync.cancel()
+	g.syncDeadline.cancel()
 }
 
-// maybeCompleteJoin ends the join phase if all members are there, except that
-// of an initial rebalance, which has its delay.
+// maybeCompleteJoin ends the join phase if all members have joined. An initial rebalance always
+// waits for its delay.
 func (g *Group) maybeCompleteJoin(now sim.Time, out []GroupEffect) []GroupEffect {
-	if g.state != GroupPreparingRebalance || g.previous == GroupEmpty || !g.allJoined() {
+	if g.state != GroupPreparingRebalance || g.previousState == GroupEmpty || !g.haveAllJoined() {
 		return out
 	}
 	return g.completeJoin(now, out)
 }
 
-// onJoinTimer ends the join phase, or a step of an initial one: new members
-// extend that by the delay again, up to the rebalance timeout
+// onJoinTimer ends the join phase. During an initial rebalance, newly added members instead extend
+// the phase by another delay, up to the rebalance timeout
 // (tryCompleteInitialRebalanceElseSchedule).
 func (g *Group) onJoinTimer(now sim.Time, out []GroupEffect) []GroupEffect {
-	if !g.initial || !g.newMemberAdded || g.initialRemaining == 0 {
+	if !g.isInitialRebalance || !g.newMemberAdded || g.initialRemaining == 0 {
 		return g.completeJoin(now, out)
 	}
 	g.newMemberAdded = false
 	delay := min(g.cfg.InitialRebalanceDelay, g.initialRemaining)
 	g.initialRemaining = max(g.initialRemaining-g.initialDelay, 0)
 	g.initialDelay = delay
-	return g.armJoin(now.Add(delay), out)
+	return g.setJoinDeadline(now.Add(delay), out)
 }
 
-// completeJoin ends the join phase: who has not come is dropped unless static,
-// and the others are told the new generation (completeClassicGroupJoin).
+// completeJoin ends the join phase. It removes dynamic members that have not joined and sends the
+// new generation to the others (completeClassicGroupJoin).
 func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
-	g.join.cancel()
-	g.initial, g.newMemberAdded = false, false
+	g.joinDeadline.cancel()
+	g.isInitialRebalance, g.newMemberAdded = false, false
 	for i, m := range slices.Backward(g.members) {
 		if !m.awaitingJoin && !m.static {
-			g.remove(i)
+			g.removeMember(i)
 		}
 	}
 	if len(g.members) > 0 && !g.electLeader() {
-		// Only static members are left, and none of them has come: wait on.
-		return g.armJoin(now.Add(g.rebalanceTimeout()), out)
+		// Only static members remain and none has joined, so keep waiting.
+		return g.setJoinDeadline(now.Add(g.rebalanceTimeout()), out)
 	}
 	g.generation++
 	g.endSyncPhase()
 	if len(g.members) == 0 {
 		g.plan = nil
-		g.transition(GroupEmpty)
-		return g.store(groupStore{kind: storeEmpty}, out)
+		g.transitionTo(GroupEmpty)
+		return g.storeSnapshot(pendingWrite{kind: storeEmpty}, out)
 	}
-	g.transition(GroupCompletingRebalance)
+	g.transitionTo(GroupCompletingRebalance)
 	for i := range g.members {
 		m := &g.members[i]
 		if m.awaitingJoin {
 			m.awaitingJoin = false
-			out = append(out, g.joined(i, m.joinSequence))
+			out = append(out, g.joinResponse(i, m.joinSequence))
 		}
 		m.isNew = false
 		m.pendingSync = true
-		out = g.keepSession(now, i, out)
+		out = g.renewSession(now, i, out)
 	}
 	at := now.Add(g.rebalanceTimeout())
-	if g.sync.set(at) {
-		out = append(out, wake(SyncTimer, NoMember(), at))
+	if g.syncDeadline.set(at) {
+		out = append(out, newWakeEffect(SyncTimer, NoMember(), at))
 	}
 	return out
 }
 
-// electLeader keeps the leader if it has joined, else takes the first member
-// that has (maybeElectNewJoinedLeader).
+// electLeader keeps the leader if it has joined, and otherwise picks the first member that has
+// (maybeElectNewJoinedLeader). It returns false if no member has joined.
 func (g *Group) electLeader() bool {
-	if i := g.find(g.leader); i >= 0 && g.members[i].awaitingJoin {
+	if i := g.findMember(g.leader); i >= 0 && g.members[i].awaitingJoin {
 		return true
 	}
 	for i := range g.members {
@@ -150,8 +150,8 @@ func (g *Group) electLeader() bool {
 	return false
 }
 
-// roster is what the leader is told.
-func (g *Group) roster() *Roster {
+// newRoster returns the member list for the leader's JoinGroup response.
+func (g *Group) newRoster() *Roster {
 	roster := &Roster{Members: make([]MemberSubscription, len(g.members))}
 	for i := range g.members {
 		m := &g.members[i]
@@ -163,27 +163,27 @@ func (g *Group) roster() *Roster {
 	return roster
 }
 
-// onSync is classicGroupSyncToClassicGroup.
+// onSync handles a SyncGroup request (classicGroupSyncToClassicGroup).
 func (g *Group) onSync(r GroupRequest, out []GroupEffect) []GroupEffect {
 	if g.state == GroupEmpty {
-		return append(out, respond(r, UnknownMemberID))
+		return append(out, newResponse(r, UnknownMemberID))
 	}
 	if err := g.validateGeneration(r); err != NoGroupError {
-		return append(out, respond(r, err))
+		return append(out, newResponse(r, err))
 	}
-	m := &g.members[g.find(r.Key)]
+	m := &g.members[g.findMember(r.Key)]
 	switch g.state {
 	case GroupPreparingRebalance:
-		return append(out, respond(r, RebalanceInProgress))
+		return append(out, newResponse(r, RebalanceInProgress))
 	case GroupCompletingRebalance:
 		m.awaitingSync, m.syncSequence = true, r.Sequence
 		m.pendingSync = false
 		if r.Key == g.leader {
-			return g.store(groupStore{kind: storePlan, plan: r.Plan}, out)
+			return g.storeSnapshot(pendingWrite{kind: storePlan, plan: r.Plan}, out)
 		}
 	case GroupStable:
 		m.pendingSync = false
-		effect := respond(r, NoGroupError)
+		effect := newResponse(r, NoGroupError)
 		effect.Response.Plan = g.plan
 		return append(out, effect)
 	case GroupEmpty, GroupDead, GroupAssigning, GroupReconciling:
@@ -191,17 +191,17 @@ func (g *Group) onSync(r GroupRequest, out []GroupEffect) []GroupEffect {
 	return out
 }
 
-// releaseSync answers a held SyncGroup and renews the session that may have
-// ended meanwhile (propagateAssignment).
-func (g *Group) releaseSync(now sim.Time, i int, err GroupError, out []GroupEffect) []GroupEffect {
+// completeSyncAndRenewSession responds to a pending SyncGroup and renews the member's session,
+// which may have expired while it waited (propagateAssignment).
+func (g *Group) completeSyncAndRenewSession(now sim.Time, i int, err GroupError, out []GroupEffect) []GroupEffect {
 	if !g.members[i].awaitingSync {
 		return out
 	}
-	out = g.answerSync(i, err, out)
-	return g.keepSession(now, i, out)
+	out = g.completePendingSync(i, err, out)
+	return g.renewSession(now, i, out)
 }
 
-// onSyncTimer drops members that joined and never synced, static ones included
+// onSyncTimer removes members that joined but never sent a SyncGroup, including static members
 // (expirePendingSync).
 func (g *Group) onSyncTimer(now sim.Time, out []GroupEffect) []GroupEffect {
 	if g.state != GroupCompletingRebalance && g.state != GroupStable {
@@ -210,7 +210,7 @@ func (g *Group) onSyncTimer(now sim.Time, out []GroupEffect) []GroupEffect {
 	dropped := false
 	for i, m := range slices.Backward(g.members) {
 		if m.pendingSync {
-			g.remove(i)
+			g.removeMember(i)
 			dropped = true
 		}
 	}
@@ -220,24 +220,23 @@ func (g *Group) onSyncTimer(now sim.Time, out []GroupEffect) []GroupEffect {
 	return g.prepareRebalance(now, out)
 }
 
-// OnTimer handles a wake-up that a GroupWake asked for. One that is out of date
-// does nothing.
+// OnTimer handles a wake-up requested by a GroupWake. Stale wake-ups are ignored.
 func (g *Group) OnTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEffect {
 	switch t.Kind {
 	case JoinTimer:
-		reached, again := g.join.fire(now, t.At)
+		reached, nextWake := g.joinDeadline.fire(now, t.At)
 		if reached {
 			return g.onJoinTimer(now, out)
 		}
-		return wakeAgain(t, again, out)
+		return rescheduleTimer(t, nextWake, out)
 	case SyncTimer:
-		reached, again := g.sync.fire(now, t.At)
+		reached, nextWake := g.syncDeadline.fire(now, t.At)
 		if reached {
 			return g.onSyncTimer(now, out)
 		}
-		return wakeAgain(t, again, out)
+		return rescheduleTimer(t, nextWake, out)
 	case SessionTimer, RevocationTimer:
-		if g.assigns() {
+		if g.usesConsumerProtocol() {
 			return g.onConsumerTimer(now, t, out)
 		}
 		return g.onSessionTimer(now, t, out)
@@ -246,7 +245,7 @@ func (g *Group) OnTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEf
 	}
 }
 
-func wakeAgain(t GroupTimer, at sim.Time, out []GroupEffect) []GroupEffect {
+func rescheduleTimer(t GroupTimer, at sim.Time, out []GroupEffect) []GroupEffect {
 	if at == sim.Never {
 		return out
 	}
@@ -254,39 +253,38 @@ func wakeAgain(t GroupTimer, at sim.Time, out []GroupEffect) []GroupEffect {
 	return append(out, GroupEffect{Kind: GroupWake, Timer: t})
 }
 
-// onSessionTimer is expireClassicGroupMemberHeartbeat.
+// onSessionTimer removes a member whose session has expired (expireClassicGroupMemberHeartbeat).
 func (g *Group) onSessionTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEffect {
 	if i := g.findPending(t.Key); i >= 0 {
-		reached, again := g.pending[i].session.fire(now, t.At)
+		reached, nextWake := g.pendingMembers[i].session.fire(now, t.At)
 		if !reached {
-			return wakeAgain(t, again, out)
+			return rescheduleTimer(t, nextWake, out)
 		}
 		g.dropPending(i)
-		return g.completeIfAllJoined(now, out)
+		return g.completeJoinIfAllJoined(now, out)
 	}
-	i := g.find(t.Key)
+	i := g.findMember(t.Key)
 	if i < 0 {
 		return out
 	}
-	reached, again := g.members[i].session.fire(now, t.At)
+	reached, nextWake := g.members[i].session.fire(now, t.At)
 	if !reached {
-		return wakeAgain(t, again, out)
+		return rescheduleTimer(t, nextWake, out)
 	}
-	if g.members[i].satisfied() {
+	if g.members[i].hasSatisfiedHeartbeat() {
 		return out
 	}
-	out = g.dismiss(i, out)
+	out = g.evictMember(i, out)
 	if g.state == GroupStable || g.state == GroupCompletingRebalance {
 		return g.prepareRebalance(now, out)
 	}
-	return g.completeIfAllJoined(now, out)
+	return g.completeJoinIfAllJoined(now, out)
 }
 
-// completeIfAllJoined ends the join phase after somebody was removed from it.
-// Unlike maybeCompleteJoin it also cuts an initial rebalance short, as Kafka
-// does.
-func (g *Group) completeIfAllJoined(now sim.Time, out []GroupEffect) []GroupEffect {
-	if g.state != GroupPreparingRebalance || !g.allJoined() {
+// completeJoinIfAllJoined ends the join phase if all remaining members have joined after a removal.
+// Unlike maybeCompleteJoin, it also ends an initial rebalance early, as Kafka does.
+func (g *Group) completeJoinIfAllJoined(now sim.Time, out []GroupEffect) []GroupEffect {
+	if g.state != GroupPreparingRebalance || !g.haveAllJoined() {
 		return out
 	}
 	return g.completeJoin(now, out)

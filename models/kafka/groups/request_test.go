@@ -14,21 +14,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// TestGroupRequests plays testdata/group/requests: one coordinator, whose
-// clients are the script. Every command takes at=... (the time, which stays until
-// the next) and prints the effects. Commands:
+// TestGroupRequests runs the scripts in testdata/group/requests, which act as the clients of a
+// single coordinator. Every command accepts at=... to set the time, which then stays fixed, and
+// prints the resulting effects. The commands are:
 //
 //	new [delay=3s]
 //	begin-load, load, unload, crash
-//	join m=0 [id=1] [static] [owned=(0,1)] [generation=1] [session=45s]
-//	    [rebalance=60s] [cooperative]
-//	sync m=0 id=1 generation=1 [static] [plan=3]   with a plan that gives it 3 partitions
+//	join m=0 [id=1] [static] [owned=(0,1)] [generation=1] [session=45s] [rebalance=60s] [isCooperative]
+//	sync m=0 id=1 generation=1 [static] [plan=3]  (the plan gives the sender 3 partitions)
 //	heartbeat, leave, commit m=0 id=1 generation=1 [static]
 //	stored version=1 [error=...]
-//	timer kind=session|join|sync [m=0 id=1] armed=3s   the wake-up for armed
+//	timer kind=session|join|sync [m=0 id=1] armed=3s  (fires the wake-up scheduled for 3s)
 //	state
 //
-// The sequence of a request is its number in the script.
+// Requests get sequence numbers in script order.
 func TestGroupRequests(t *testing.T) {
 	datadriven.Walk(t, "testdata/group/requests", func(t *testing.T, path string) {
 		t.Helper()
@@ -36,46 +35,46 @@ func TestGroupRequests(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				s = requestScript{g: groups.NewGroup(groups.GroupConfig{InitialRebalanceDelay: kafkatest.DurationArg(t, d, "delay", 3*time.Second)})}
+				s = requestScript{group: groups.NewGroup(groups.GroupConfig{InitialRebalanceDelay: kafkatest.DurationArg(t, d, "delay", 3*time.Second)})}
 				return ""
 			}
 			s.now = sim.Time(kafkatest.DurationArg(t, d, "at", time.Duration(s.now)))
-			return s.play(t, d)
+			return s.runCommand(t, d)
 		})
 	})
 }
 
 type requestScript struct {
-	g     *groups.Group
-	now   sim.Time
-	count uint32
+	group        *groups.Group
+	now          sim.Time
+	requestCount uint32
 }
 
-func (s *requestScript) play(t *testing.T, d *datadriven.TestData) string {
+func (s *requestScript) runCommand(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	switch d.Cmd {
 	case "begin-load":
-		s.g.BeginLoad()
+		s.group.BeginLoad()
 		return ""
 	case "crash":
-		s.g.Crash()
+		s.group.Crash()
 		return ""
 	case "load":
-		return tellGroup(s.g.Load(s.now, nil))
+		return formatGroupEffects(s.group.Load(s.now, nil))
 	case "unload":
-		return tellGroup(s.g.Unload(nil))
+		return formatGroupEffects(s.group.Unload(nil))
 	case "state":
-		return fmt.Sprintf("%v, generation %d, %d members, leader %v\n", s.g.State(), s.g.Generation(), s.g.Members(), s.g.Leader())
+		return fmt.Sprintf("%v, generation %d, %d members, leader %v\n", s.group.State(), s.group.Generation(), s.group.MemberCount(), s.group.Leader())
 	case "stored":
 		version := int32(kafkatest.NumbersArg(t, d, "version")[0])
-		return tellGroup(s.g.OnStored(s.now, version, groupErrorNamed(t, kafkatest.WordArg(d, "error", "NONE")), nil))
+		return formatGroupEffects(s.group.OnStored(s.now, version, parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")), nil))
 	case "timer":
-		timer := groups.GroupTimer{Key: s.key(t, d), At: sim.Time(kafkatest.DurationArg(t, d, "armed", 0))}
+		timer := groups.GroupTimer{Key: s.parseKey(t, d), At: sim.Time(kafkatest.DurationArg(t, d, "armed", 0))}
 		timer.Kind = map[string]groups.GroupTimerKind{"session": groups.SessionTimer, "join": groups.JoinTimer, "sync": groups.SyncTimer}[kafkatest.WordArg(d, "kind", "")]
-		return tellGroup(s.g.OnTimer(s.now, timer, nil))
+		return formatGroupEffects(s.group.OnTimer(s.now, timer, nil))
 	case "commit":
-		err, effects := s.g.OnCommit(s.now, s.request(t, d, groups.OffsetCommit), nil)
-		return err.String() + "\n" + tellGroup(effects)
+		err, effects := s.group.OnCommit(s.now, s.buildRequest(t, d, groups.OffsetCommit), nil)
+		return err.String() + "\n" + formatGroupEffects(effects)
 	}
 	kind := map[string]groups.GroupRequestKind{
 		"join": groups.JoinGroup, "sync": groups.SyncGroup, "heartbeat": groups.GroupHeartbeat, "leave": groups.LeaveGroup,
@@ -83,10 +82,10 @@ func (s *requestScript) play(t *testing.T, d *datadriven.TestData) string {
 	if kind == 0 {
 		t.Fatalf("%s: no command %q", d.Pos, d.Cmd)
 	}
-	return tellGroup(s.g.OnRequest(s.now, s.request(t, d, kind), nil))
+	return formatGroupEffects(s.group.OnRequest(s.now, s.buildRequest(t, d, kind), nil))
 }
 
-func (s *requestScript) key(t *testing.T, d *datadriven.TestData) groups.MemberKey {
+func (s *requestScript) parseKey(t *testing.T, d *datadriven.TestData) groups.MemberKey {
 	t.Helper()
 	return groups.MemberKey{
 		Member:      groups.MemberID(kafkatest.NumberArg(t, d, "m", 0)),
@@ -94,11 +93,11 @@ func (s *requestScript) key(t *testing.T, d *datadriven.TestData) groups.MemberK
 	}
 }
 
-func (s *requestScript) request(t *testing.T, d *datadriven.TestData, kind groups.GroupRequestKind) groups.GroupRequest {
+func (s *requestScript) buildRequest(t *testing.T, d *datadriven.TestData, kind groups.GroupRequestKind) groups.GroupRequest {
 	t.Helper()
-	s.count++
+	s.requestCount++
 	r := groups.GroupRequest{
-		Kind: kind, Static: d.HasArg("static"), Key: s.key(t, d), Sequence: s.count,
+		Kind: kind, Static: d.HasArg("static"), Key: s.parseKey(t, d), Sequence: s.requestCount,
 		Generation: groups.Generation(kafkatest.NumberArg(t, d, "generation", -1)),
 	}
 	if kind == groups.JoinGroup {
@@ -124,7 +123,7 @@ func (s *requestScript) request(t *testing.T, d *datadriven.TestData, kind group
 	return r
 }
 
-func tellGroup(effects []groups.GroupEffect) string {
+func formatGroupEffects(effects []groups.GroupEffect) string {
 	var text strings.Builder
 	for _, e := range effects {
 		switch e.Kind {
@@ -132,9 +131,9 @@ func tellGroup(effects []groups.GroupEffect) string {
 			name := map[groups.GroupTimerKind]string{groups.SessionTimer: "session", groups.JoinTimer: "join", groups.SyncTimer: "sync"}[e.Timer.Kind]
 			fmt.Fprintf(&text, "wake at %v: %s of %v\n", e.Timer.At, name, e.Timer.Key)
 		case groups.GroupStore:
-			fmt.Fprintf(&text, "store version %d of %d members\n", e.Version, e.Members)
+			fmt.Fprintf(&text, "store version %d of %d members\n", e.Version, e.MemberCount)
 		case groups.GroupRespond:
-			tellResponse(&text, e.Response)
+			formatResponse(&text, e.Response)
 		}
 	}
 	if text.Len() == 0 {
@@ -143,7 +142,7 @@ func tellGroup(effects []groups.GroupEffect) string {
 	return text.String()
 }
 
-func tellResponse(text *strings.Builder, r groups.GroupResponse) {
+func formatResponse(text *strings.Builder, r groups.GroupResponse) {
 	fmt.Fprintf(text, "answer request %d, %v of %v: %v", r.Sequence, r.Kind, r.Key, r.Error)
 	if r.Kind == groups.JoinGroup && r.Error == groups.NoGroupError {
 		fmt.Fprintf(text, ", generation %d, leader %v", r.Generation, r.Leader)

@@ -13,42 +13,42 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestGroupScripts plays the stories of testdata/group/stories: a coordinator and its
-// members over a network with a delay of 1 ms. Commands:
+// TestGroupScripts runs the scripts in testdata/group/stories, which drive a coordinator and its
+// members over a network with a 1 ms delay. The commands are:
 //
 //	new client=java|kgo protocol=eager|cooperative|consumer [assignor=range|sticky]
-//	    [partitions=(6)] [members=3] [session=45s] [heartbeat=3s]
-//	    [max-poll=300s] [rebalance=...] [delay=3s] [interval=1s] [static]
-//	start m=(0,1)        the processes begin; their applications sit in poll
-//	work m=0 for=20s     poll has returned records: the application is busy
-//	crash m=0            the process dies
-//	close m=0            the application closes the client
-//	migrate m=0          its next process has the consumer protocol
-//	cut m=0 for=20s      no message passes between the member and its coordinator
-//	fail-coordinator for=2s     it dies; another has loaded the group after 2s
-//	store error=NONE|COORDINATOR_NOT_AVAILABLE   what becomes of the group's next records
-//	commit as=(0,1) generation=1   an offset commit under a member id of old
-//	run for=10s          lets time pass and prints what happened
-//	show                 the group and its members
+//	... [partitions=(6)] [members=3] [session=45s] [heartbeat=3s]
+//	... [max-poll=300s] [rebalance=...] [delay=3s] [interval=1s] [static]
+//	start m=(0,1): start the processes, with their applications waiting in poll
+//	work m=0 for=20s: keep the application busy processing records
+//	crash m=0: kill the process
+//	close m=0: close the client
+//	migrate m=0: use the consumer protocol from the next start
+//	cut m=0 for=20s: drop all messages between the member and its coordinator
+//	fail-coordinator for=2s: kill the coordinator; a new one has loaded the group after 2s
+//	store error=NONE|COORDINATOR_NOT_AVAILABLE: set the result of subsequent group writes
+//	commit as=(0,1) generation=1: commit offsets with the given, possibly old, member id
+//	run for=10s: advance time and print the events
+//	show: print the group and its members
 //
-// All but run, commit and show print nothing.
+// Only run, commit and show produce output.
 func TestGroupScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/group/stories", func(t *testing.T, path string) {
 		t.Helper()
-		var b *groupBus
+		var b *groupSim
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				b = scriptBus(t, d)
+				b = newScriptSim(t, d)
 				return ""
 			}
-			return playGroup(t, b, d)
+			return runGroupCommand(t, b, d)
 		})
 	})
 }
 
-// scriptBus builds the group of a script with the defaults of the client.
-func scriptBus(t *testing.T, d *datadriven.TestData) *groupBus {
+// newScriptSim builds the group of a script, using the client's defaults for unspecified settings.
+func newScriptSim(t *testing.T, d *datadriven.TestData) *groupSim {
 	t.Helper()
 	cfg := groups.MemberConfig{
 		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
@@ -92,10 +92,10 @@ func scriptBus(t *testing.T, d *datadriven.TestData) *groupBus {
 	group := groups.GroupConfig{
 		InitialRebalanceDelay: kafkatest.DurationArg(t, d, "delay", 3*time.Second), AssignmentInterval: kafkatest.DurationArg(t, d, "interval", time.Second),
 	}
-	return newGroupBus(t, group, members, func() time.Duration { return time.Millisecond })
+	return newGroupSim(t, group, members, func() time.Duration { return time.Millisecond })
 }
 
-func playGroup(t *testing.T, b *groupBus, d *datadriven.TestData) string {
+func runGroupCommand(t *testing.T, b *groupSim, d *datadriven.TestData) string {
 	t.Helper()
 	each := func(do func(i int)) string {
 		for _, i := range kafkatest.NumbersArg(t, d, "m") {
@@ -108,7 +108,7 @@ func playGroup(t *testing.T, b *groupBus, d *datadriven.TestData) string {
 	case "start":
 		return each(b.start)
 	case "work":
-		return each(func(i int) { b.work(i, length) })
+		return each(func(i int) { b.processRecords(i, length) })
 	case "crash":
 		return each(b.crash)
 	case "close":
@@ -116,28 +116,28 @@ func playGroup(t *testing.T, b *groupBus, d *datadriven.TestData) string {
 	case "migrate":
 		return each(b.migrate)
 	case "cut":
-		return each(func(i int) { b.cut(i, length) })
+		return each(func(i int) { b.isolate(i, length) })
 	case "fail-coordinator":
 		b.failCoordinator(length)
 		return ""
 	case "store":
-		b.storeError = groupErrorNamed(t, kafkatest.WordArg(d, "error", ""))
+		b.storeError = parseGroupError(t, kafkatest.WordArg(d, "error", ""))
 		return ""
 	case "commit":
 		return commitAs(t, b, d)
 	case "run":
-		b.run(b.now.Add(length))
-		return b.said()
+		b.runUntil(b.now.Add(length))
+		return b.drainLog()
 	case "show":
-		return show(b)
+		return formatGroup(b)
 	default:
 		t.Fatalf("%s: no command %q", d.Pos, d.Cmd)
 		return ""
 	}
 }
 
-// commitAs sends a commit whose sender is named by instance and incarnation.
-func commitAs(t *testing.T, b *groupBus, d *datadriven.TestData) string {
+// commitAs sends an offset commit with the instance and incarnation given in the script.
+func commitAs(t *testing.T, b *groupSim, d *datadriven.TestData) string {
 	t.Helper()
 	as := kafkatest.NumbersArg(t, d, "as")
 	request := groups.GroupRequest{
@@ -147,21 +147,21 @@ func commitAs(t *testing.T, b *groupBus, d *datadriven.TestData) string {
 		Generation: groups.Generation(kafkatest.NumberArg(t, d, "generation", -1)),
 	}
 	err, effects := b.group.OnCommit(b.now, request, nil)
-	b.groupDid(effects)
+	b.applyGroupEffects(effects)
 	return err.String() + "\n"
 }
 
-func show(b *groupBus) string {
+func formatGroup(b *groupSim) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "group: %v, generation %d, %d members, leader %v, %d rebalances\n",
-		b.group.State(), b.group.Generation(), b.group.Members(), b.group.Leader(), b.group.Rebalances())
+		b.group.State(), b.group.Generation(), b.group.MemberCount(), b.group.Leader(), b.group.RebalanceCount())
 	for _, m := range b.members {
 		fmt.Fprintf(&text, "%v: %v, generation %d, %v\n", m.Key(), m.State(), m.Generation(), m.Owned())
 	}
 	return text.String()
 }
 
-func groupErrorNamed(t *testing.T, name string) groups.GroupError {
+func parseGroupError(t *testing.T, name string) groups.GroupError {
 	t.Helper()
 	for e := groups.NoGroupError; e <= groups.UnreleasedInstanceID; e++ {
 		if e.String() == name {

@@ -6,8 +6,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A groupSnapshot is what the record of a group in the offsets topic holds
-// (GroupMetadataValue). It is not changed once taken.
+// A groupSnapshot is the content of a group's record in the offsets topic (GroupMetadataValue). It
+// is immutable.
 type groupSnapshot struct {
 	generation Generation
 	leader     MemberKey
@@ -21,36 +21,37 @@ type storedMember struct {
 	subscription *Subscription
 }
 
-// storeKind says what waits for a record to be committed.
+// storeKind identifies the requests that are waiting for a record to be committed.
 type storeKind uint8
 
 const (
-	storeEmpty  storeKind = iota + 1 // nobody waits
-	storePlan                        // the SyncGroups of a generation
-	storeStatic                      // the JoinGroup of a static member that came back
+	storeEmpty  storeKind = iota + 1 // the group became empty; no request waits
+	storePlan                        // the generation's SyncGroup requests wait
+	storeStatic                      // the JoinGroup of a returning static member waits
 )
 
-// A groupStore is a record under way.
-type groupStore struct {
-	kind       storeKind
-	version    int32
-	generation Generation
-	plan       *Plan
-	key        MemberKey   // storeStatic: the new member id
-	former     groupMember // storeStatic: what to go back to
-	snapshot   *groupSnapshot
+// A pendingWrite is a group record that has not been committed yet.
+type pendingWrite struct {
+	kind           storeKind
+	version        int32
+	generation     Generation
+	plan           *Plan
+	key            MemberKey   // for storeStatic: the new member id
+	previousMember groupMember // for storeStatic: the state to restore if the write fails
+	snapshot       *groupSnapshot
 }
 
-// store takes a snapshot and asks for it to be appended.
-func (g *Group) store(s groupStore, out []GroupEffect) []GroupEffect {
+// storeSnapshot takes a snapshot of the group and emits an effect to append it to the offsets
+// topic.
+func (g *Group) storeSnapshot(s pendingWrite, out []GroupEffect) []GroupEffect {
 	g.lastVersion++
 	s.version, s.generation = g.lastVersion, g.generation
 	if s.kind != storePlan {
 		s.plan = g.plan
 	}
 	s.snapshot = g.snapshot(s.plan)
-	g.storing = append(g.storing, s)
-	return append(out, GroupEffect{Kind: GroupStore, Version: s.version, Members: int32(len(g.members))})
+	g.pendingWrites = append(g.pendingWrites, s)
+	return append(out, GroupEffect{Kind: GroupStore, Version: s.version, MemberCount: int32(len(g.members))})
 }
 
 func (g *Group) snapshot(plan *Plan) *groupSnapshot {
@@ -62,23 +63,22 @@ func (g *Group) snapshot(plan *Plan) *groupSnapshot {
 	return snapshot
 }
 
-// OnStored says that the record of a GroupStore is committed (NoGroupError), or
-// that it is not: NotCoordinator where the broker no longer leads the offsets
-// partition, CoordinatorNotAvailable for too few replicas or a timeout
-// (appendGroupMetadataErrorToResponseError). A record that turns out to have
-// survived its coordinator is reported between Crash or Unload and Load; after
-// Load it does nothing.
+// OnStored reports the result of a GroupStore. err is NoGroupError if the record was committed,
+// NotCoordinator if the broker no longer leads the offsets partition, or CoordinatorNotAvailable
+// for too few replicas or a timeout (appendGroupMetadataErrorToResponseError). A record that
+// outlives its coordinator must be reported between Crash or Unload and Load; after Load it is
+// ignored.
 func (g *Group) OnStored(now sim.Time, version int32, err GroupError, out []GroupEffect) []GroupEffect {
-	if g.assigns() {
+	if g.usesConsumerProtocol() {
 		g.consumer.onStored(version, err)
 		return out
 	}
-	i := slices.IndexFunc(g.storing, func(s groupStore) bool { return s.version == version })
+	i := slices.IndexFunc(g.pendingWrites, func(s pendingWrite) bool { return s.version == version })
 	if i < 0 {
 		return out
 	}
-	s := g.storing[i]
-	g.storing = slices.Delete(g.storing, i, i+1)
+	s := g.pendingWrites[i]
+	g.pendingWrites = slices.Delete(g.pendingWrites, i, i+1)
 	if err == NoGroupError {
 		g.stored = s.snapshot
 	}
@@ -86,75 +86,75 @@ func (g *Group) OnStored(now sim.Time, version int32, err GroupError, out []Grou
 	case storePlan:
 		return g.onPlanStored(now, s, err, out)
 	case storeStatic:
-		return g.onStaticStored(now, s, err, out)
+		return g.onStaticMemberStored(now, s, err, out)
 	case storeEmpty:
 	}
 	return out
 }
 
-// onPlanStored ends the rebalance: every member that waits is told its
-// assignment.
-func (g *Group) onPlanStored(now sim.Time, s groupStore, err GroupError, out []GroupEffect) []GroupEffect {
+// onPlanStored completes the rebalance by sending every waiting member its assignment.
+func (g *Group) onPlanStored(now sim.Time, s pendingWrite, err GroupError, out []GroupEffect) []GroupEffect {
 	if g.state != GroupCompletingRebalance || s.generation != g.generation {
 		return out
 	}
 	if err != NoGroupError {
 		g.plan = nil
 		for i := range g.members {
-			out = g.releaseSync(now, i, err, out)
+			out = g.completeSyncAndRenewSession(now, i, err, out)
 		}
 		return g.prepareRebalance(now, out)
 	}
 	g.plan = s.plan
 	for i := range g.members {
-		out = g.releaseSync(now, i, NoGroupError, out)
+		out = g.completeSyncAndRenewSession(now, i, NoGroupError, out)
 	}
-	g.transition(GroupStable)
-	g.completed++
+	g.transitionTo(GroupStable)
+	g.completedRebalances++
 	return out
 }
 
-// onStaticStored lets a static member back in, or reverts it to its former life.
-func (g *Group) onStaticStored(now sim.Time, s groupStore, err GroupError, out []GroupEffect) []GroupEffect {
-	i := g.find(s.key)
+// onStaticMemberStored completes the JoinGroup of a returning static member, or restores its old
+// member id if the write failed.
+func (g *Group) onStaticMemberStored(now sim.Time, s pendingWrite, err GroupError, out []GroupEffect) []GroupEffect {
+	i := g.findMember(s.key)
 	if i < 0 {
 		return out
 	}
 	m := &g.members[i]
 	if err != NoGroupError {
-		effect := respond(GroupRequest{Kind: JoinGroup, Key: MemberKey{Member: s.key.Member}, Sequence: m.joinSequence}, err)
+		effect := newResponse(GroupRequest{Kind: JoinGroup, Key: MemberKey{Member: s.key.Member}, Sequence: m.joinSequence}, err)
 		out = append(out, effect)
-		subscription := s.former.subscription
-		i = g.rename(i, s.former.key)
+		subscription := s.previousMember.subscription
+		i = g.changeMemberKey(i, s.previousMember.key)
 		g.members[i].subscription, g.members[i].awaitingJoin = subscription, false
-		return g.keepSession(now, i, out)
+		return g.renewSession(now, i, out)
 	}
 	if !m.awaitingJoin {
 		return out
 	}
 	m.awaitingJoin = false
-	effect := g.joined(i, m.joinSequence)
+	effect := g.joinResponse(i, m.joinSequence)
 	effect.Response.SkipAssignment = effect.Response.Roster != nil
 	return append(out, effect)
 }
 
-// BeginLoad says that a broker has become the coordinator and reads the offsets
-// partition. Until Load it answers COORDINATOR_LOAD_IN_PROGRESS.
+// BeginLoad notifies the group that a broker has become its coordinator and is reading the offsets
+// partition. Until Load, the group responds with COORDINATOR_LOAD_IN_PROGRESS.
 func (g *Group) BeginLoad() { g.hosting = loadingGroup }
 
-// Load makes the group what the stored record says, and gives every member a
-// full session from now (GroupMetadataManager.java replay, onLoaded). What was
-// not stored is forgotten: a rebalance under way, members that had not synced.
+// Load restores the group from its stored record and gives every member a full session
+// (GroupMetadataManager.java replay, onLoaded). Unstored state is lost, such as a rebalance in
+// progress and members that had not synced.
 func (g *Group) Load(now sim.Time, out []GroupEffect) []GroupEffect {
-	g.forget()
-	g.storing = g.storing[:0]
+	g.clearMembers()
+	g.pendingWrites = g.pendingWrites[:0]
 	g.hosting = hosted
 	g.upgraded = g.consumer.stored.epoch > 0
-	if g.assigns() {
-		return g.loadConsumers(now, out)
+	if g.usesConsumerProtocol() {
+		return g.loadConsumerGroup(now, out)
 	}
-	g.consumer.storing, g.consumer.arrived = g.consumer.storing[:0], 0 // of an upgrade that is lost
-	g.state, g.previous = GroupEmpty, GroupDead
+	g.consumer.pendingRecords, g.consumer.committedCount = g.consumer.pendingRecords[:0], 0 // discard the records of an upgrade that was not committed
+	g.state, g.previousState = GroupEmpty, GroupDead
 	if g.stored == nil {
 		g.generation, g.leader, g.plan = 0, NoMember(), nil
 		return out
@@ -167,38 +167,38 @@ func (g *Group) Load(now sim.Time, out []GroupEffect) []GroupEffect {
 		g.state = GroupStable
 	}
 	for i := range g.members {
-		out = g.keepSession(now, i, out)
+		out = g.renewSession(now, i, out)
 	}
 	return out
 }
 
-// Unload answers all held requests with NOT_COORDINATOR: the broker no longer
-// leads the offsets partition (GroupMetadataManager.java onUnloaded).
+// Unload fails all pending requests with NOT_COORDINATOR because the broker no longer leads the
+// offsets partition (GroupMetadataManager.java onUnloaded).
 func (g *Group) Unload(out []GroupEffect) []GroupEffect {
 	for i := range g.members {
-		out = g.answerJoin(i, NotCoordinator, out)
-		out = g.answerSync(i, NotCoordinator, out)
+		out = g.failPendingJoin(i, NotCoordinator, out)
+		out = g.completePendingSync(i, NotCoordinator, out)
 	}
 	g.Crash()
 	return out
 }
 
-// Crash forgets everything but what was stored: the coordinator's process died
-// and answers nobody.
+// Crash discards all unstored state without responding to pending requests, because the
+// coordinator's process died.
 func (g *Group) Crash() {
-	g.forget()
+	g.clearMembers()
 	g.hosting = notHosted
-	g.transition(GroupDead)
+	g.transitionTo(GroupDead)
 }
 
-func (g *Group) forget() {
+func (g *Group) clearMembers() {
 	g.consumer.members = g.consumer.members[:0]
-	g.forgetClassic()
+	g.clearClassicState()
 }
 
-func (g *Group) forgetClassic() {
+func (g *Group) clearClassicState() {
 	g.members = g.members[:0]
-	g.pending = g.pending[:0]
-	g.join, g.sync = noDeadline(), noDeadline()
-	g.initial, g.newMemberAdded = false, false
+	g.pendingMembers = g.pendingMembers[:0]
+	g.joinDeadline, g.syncDeadline = noDeadline(), noDeadline()
+	g.isInitialRebalance, g.newMemberAdded = false, false
 }

@@ -1,4 +1,4 @@
-// Package kafkatest reads the arguments of the scripts that test the state machines.
+// Package kafkatest parses the arguments of the datadriven scripts that test the state machines.
 package kafkatest
 
 import (
@@ -11,11 +11,11 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// The arguments of script commands, for the tests within the package and those
-// outside. What cannot be read ends the test.
+// These helpers parse script command arguments for both internal and external test packages. An
+// invalid argument fails the test.
 
-// values are those of an argument, as in m=(0,1) or m=0; none if it is not given.
-func values(d *datadriven.TestData, key string) []string {
+// argValues returns the values of an argument such as m=(0,1) or m=0, or nil if it is absent.
+func argValues(d *datadriven.TestData, key string) []string {
 	for _, arg := range d.CmdArgs {
 		if arg.Key == key {
 			return arg.Vals
@@ -24,60 +24,60 @@ func values(d *datadriven.TestData, key string) []string {
 	return nil
 }
 
-// WordArg is an argument of one word, or otherwise if it is not given.
-func WordArg(d *datadriven.TestData, key, otherwise string) string {
-	if words := values(d, key); len(words) > 0 {
+// WordArg returns a single-word argument, or fallback if it is absent.
+func WordArg(d *datadriven.TestData, key, fallback string) string {
+	if words := argValues(d, key); len(words) > 0 {
 		return words[0]
 	}
-	return otherwise
+	return fallback
 }
 
-// NumbersArg is an argument of one number or several, or otherwise if it is not
-// given; without an otherwise it must be.
-func NumbersArg(t *testing.T, d *datadriven.TestData, key string, otherwise ...int) []int {
+// NumbersArg returns an argument of one or more integers, or fallback if it is absent. Without a
+// fallback, the argument is required.
+func NumbersArg(t *testing.T, d *datadriven.TestData, key string, fallback ...int) []int {
 	t.Helper()
-	words := values(d, key)
+	words := argValues(d, key)
 	if len(words) == 0 {
-		if len(otherwise) == 0 {
+		if len(fallback) == 0 {
 			d.Fatalf(t, "%s is missing", key)
 		}
-		return otherwise
+		return fallback
 	}
 	numbers := make([]int, len(words))
 	for i, word := range words {
-		numbers[i] = Number(t, word)
+		numbers[i] = ParseInt(t, word)
 	}
 	return numbers
 }
 
-// NumberArg is an argument of one number, or otherwise if it is not given.
-func NumberArg(t *testing.T, d *datadriven.TestData, key string, otherwise int) int {
+// NumberArg returns an integer argument, or fallback if it is absent.
+func NumberArg(t *testing.T, d *datadriven.TestData, key string, fallback int) int {
 	t.Helper()
-	return NumbersArg(t, d, key, otherwise)[0]
+	return NumbersArg(t, d, key, fallback)[0]
 }
 
-// DurationArg is a duration, or otherwise if it is not given.
-func DurationArg(t *testing.T, d *datadriven.TestData, key string, otherwise time.Duration) time.Duration {
+// DurationArg returns a duration argument, or fallback if it is absent.
+func DurationArg(t *testing.T, d *datadriven.TestData, key string, fallback time.Duration) time.Duration {
 	t.Helper()
 	if text := WordArg(d, key, ""); text != "" {
-		return Duration(t, text)
+		return ParseDuration(t, text)
 	}
-	return otherwise
+	return fallback
 }
 
-// BrokersArg is an argument such as broker=(1,3) or broker=1; nobody if it is not
-// given.
+// BrokersArg returns the broker ids in an argument such as broker=(1,3) or broker=1, or nil if it
+// is absent.
 func BrokersArg(t *testing.T, d *datadriven.TestData, key string) []kafka.BrokerID {
 	t.Helper()
 	var ids []kafka.BrokerID
-	for _, word := range values(d, key) {
-		ids = append(ids, kafka.BrokerID(Number(t, word)))
+	for _, word := range argValues(d, key) {
+		ids = append(ids, kafka.BrokerID(ParseInt(t, word)))
 	}
 	return ids
 }
 
-// Number is a whole number.
-func Number(t *testing.T, text string) int {
+// ParseInt parses an integer and fails the test if it is invalid.
+func ParseInt(t *testing.T, text string) int {
 	t.Helper()
 	n, err := strconv.Atoi(text)
 	if err != nil {
@@ -86,8 +86,8 @@ func Number(t *testing.T, text string) int {
 	return n
 }
 
-// Duration is a duration as Go writes it.
-func Duration(t *testing.T, text string) time.Duration {
+// ParseDuration parses a Go duration and fails the test if it is invalid.
+func ParseDuration(t *testing.T, text string) time.Duration {
 	t.Helper()
 	d, err := time.ParseDuration(text)
 	if err != nil {

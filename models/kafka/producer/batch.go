@@ -8,72 +8,72 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Batch is the records that a producer sends to one partition in one
-// piece. Exported fields are for the caller to read.
+// A Batch is a group of records that a producer sends to one partition as a unit. The caller may
+// read the exported fields.
 type Batch struct {
-	Partition   int32 // index in the topic
-	Count       int32 // records
-	First, Last int32 // record ids; the caller chains those between
+	Partition   int32 // partition index within the topic
+	Count       int32 // number of records
+	First, Last int32 // first and last record id; the caller links the records in between
 	Bytes       unit.Bytes
 	Created     sim.Time
-	// Sequence of the first record, ProducerID and Epoch are set when the batch is
-	// first sent, if the producer is idempotent. An epoch bump rewrites them:
-	// copy them when a request is sent.
+	// Sequence (of the first record), ProducerID and Epoch are set when an idempotent producer
+	// first sends the batch. An epoch bump rewrites them, so the caller must copy them when a
+	// request is sent.
 	Sequence   int32
 	ProducerID int64
 	Epoch      int16
-	// Next batch of the same request, or NoBatch.
+	// Next is the next batch in the same request, or NoBatch.
 	Next BatchID
 
-	state         batchState
-	flags         batchFlags
-	attempts      int32             // sends that came back without success
-	leaderEpoch   kafka.LeaderEpoch // newest that was known when the batch was looked at
-	leaderChanged int32             // attempts when leaderEpoch last grew
-	raw           unit.Bytes        // records before compression
-	memory        unit.Bytes        // taken from the buffer
-	lingerFrom    sim.Time
-	retryAt       sim.Time // a back-off ends; 0 without one
-	links         [4]batchLink
+	state                  batchState
+	flags                  batchFlags
+	attempts               int32             // number of failed send attempts
+	leaderEpoch            kafka.LeaderEpoch // newest leader epoch known when the batch was last checked
+	attemptsAtLeaderChange int32             // value of attempts when leaderEpoch last increased
+	uncompressedBytes      unit.Bytes        // total size of the records before compression
+	reservedMemory         unit.Bytes        // buffer memory held by this batch
+	lingerStart            sim.Time
+	retryAt                sim.Time // end of the retry backoff; 0 if none
+	links                  [4]batchLink
 }
 
-// batchState is where a batch is.
+// batchState is the stage of a batch's lifecycle.
 type batchState uint8
 
 const (
-	batchFree    batchState = iota
-	batchQueued             // in its partition's queue
-	batchSent               // in a request, not in the queue
-	batchEnded              // BatchDone was said; a request may still hold it
-	batchRetired            // nothing of the producer holds it
+	batchFree      batchState = iota
+	batchQueued               // in its partition's queue
+	batchSent                 // in a request, not in the queue
+	batchCompleted            // BatchDone was emitted, but a request may still reference the batch
+	batchRetired              // no longer referenced by the producer
 )
 
-// batchFlags are facts about a batch.
+// batchFlags is a bit set of batch properties.
 type batchFlags uint16
 
 const (
-	batchClosed     batchFlags = 1 << iota // takes no more records
-	batchInFlight                          // a request holds it
-	batchLingers                           // in the linger list
-	batchSequenced                         // has a sequence
-	batchRetried                           // was queued again after a send
-	batchReset                             // an epoch bump has rewritten its sequence since it was last sent
-	batchUnsure                            // kgo: may be in a log, so it must not be given up
-	batchUnanswered                        // kgo: sent, and no answer came since
-	batchPiece                             // Java: of a batch that was split
+	batchClosed           batchFlags = 1 << iota // accepts no more records
+	batchInFlight                                // part of a request in flight
+	batchLingering                               // in the linger list
+	batchSequenced                               // has been assigned a sequence number
+	batchRetried                                 // was requeued after a failed send
+	batchSequenceReset                           // an epoch bump has rewritten its sequence since it was last sent
+	batchMaybeAppended                           // kgo: may already be in a log, so it must not be failed
+	batchAwaitingResponse                        // kgo: has had no response since it was last sent
+	batchFromSplit                               // Java: created by splitting a larger batch
 )
 
-// listKind says which of a batch's links a list uses.
+// listKind selects which of a batch's links a list uses.
 type listKind uint8
 
 const (
-	queueLinks  listKind = iota // of a partition, to be sent
-	bornLinks                   // all that have not ended, oldest first
-	lingerLinks                 // all that linger, oldest first
-	flightLinks                 // of a partition, see producerPartition.flight
+	queueLinks      listKind = iota // a partition's send queue
+	incompleteLinks                 // all incomplete batches, oldest first
+	lingerLinks                     // all lingering batches, oldest first
+	unackedLinks                    // a partition's unacknowledged batches; see producerPartition.unacked
 )
 
-// A batchLink is the place of a batch in one list.
+// A batchLink holds a batch's neighbours in one list.
 type batchLink struct{ prev, next BatchID }
 
 // A batchList is a doubly linked list through the slab of batches.
@@ -83,7 +83,7 @@ func emptyBatchList() batchList { return batchList{NoBatch, NoBatch} }
 
 func (a *accumulator) pushBack(l *batchList, k listKind, b BatchID) { a.insertAfter(l, k, l.tail, b) }
 
-// insertAfter puts b behind after, or first if that is NoBatch.
+// insertAfter inserts b after the batch after, or at the head of the list if after is NoBatch.
 func (a *accumulator) insertAfter(l *batchList, k listKind, after, b BatchID) {
 	next := l.head
 	if after != NoBatch {
@@ -116,8 +116,8 @@ func (a *accumulator) unlink(l *batchList, k listKind, b BatchID) {
 	}
 }
 
-// takeSlot is the slot of an empty batch of a partition, which is in no list yet.
-func (a *accumulator) takeSlot(part int32, created sim.Time) BatchID {
+// allocateBatch returns a new empty batch for a partition. The batch is not in any list yet.
+func (a *accumulator) allocateBatch(part int32, created sim.Time) BatchID {
 	b := a.freeBatch
 	if b != NoBatch {
 		a.freeBatch = a.batches[b].Next
@@ -133,104 +133,105 @@ func (a *accumulator) takeSlot(part int32, created sim.Time) BatchID {
 	return b
 }
 
-// newBatch queues a new batch of a partition, without records.
+// newBatch creates an empty batch at the end of a partition's queue.
 func (a *accumulator) newBatch(now sim.Time, part int32) BatchID {
-	b := a.takeSlot(part, now)
-	a.pushBack(&a.born, bornLinks, b)
+	b := a.allocateBatch(part, now)
+	a.pushBack(&a.incomplete, incompleteLinks, b)
 	q := &a.partitions[part]
 	a.enqueue(q, q.queue.tail, b)
-	if !q.seen {
-		q.seen = true
-		a.seen++
+	if !q.hasHadBatch {
+		q.hasHadBatch = true
+		a.usedPartitions++
 	}
 	if a.config.Linger > 0 {
-		a.linger(now, b)
+		a.startLinger(now, b)
 	}
 	return b
 }
 
-// enqueue puts b into its partition's queue behind after.
+// enqueue inserts b into its partition's queue, following the batch after.
 func (a *accumulator) enqueue(q *producerPartition, after, b BatchID) {
 	a.insertAfter(&q.queue, queueLinks, after, b)
 	a.batches[b].state = batchQueued
-	q.queued++
-	a.active.add(a.batches[b].Partition)
+	q.queuedBatches++
+	a.nonEmpty.add(a.batches[b].Partition)
 }
 
-// dequeue takes b from its partition's queue.
+// dequeue removes b from its partition's queue.
 func (a *accumulator) dequeue(q *producerPartition, b BatchID) {
 	a.unlink(&q.queue, queueLinks, b)
-	q.queued--
-	if q.queued == 0 {
-		a.active.remove(a.batches[b].Partition)
+	q.queuedBatches--
+	if q.queuedBatches == 0 {
+		a.nonEmpty.remove(a.batches[b].Partition)
 		a.ready.remove(a.batches[b].Partition)
 	}
 	a.stopLinger(b)
 }
 
-func (a *accumulator) linger(now sim.Time, b BatchID) {
+func (a *accumulator) startLinger(now sim.Time, b BatchID) {
 	batch := &a.batches[b]
-	if batch.flags&batchLingers == 0 {
-		batch.flags |= batchLingers
-		batch.lingerFrom = now
+	if batch.flags&batchLingering == 0 {
+		batch.flags |= batchLingering
+		batch.lingerStart = now
 		a.pushBack(&a.lingering, lingerLinks, b)
 	}
 }
 
 func (a *accumulator) stopLinger(b BatchID) {
 	batch := &a.batches[b]
-	if batch.flags&batchLingers != 0 {
-		batch.flags &^= batchLingers
+	if batch.flags&batchLingering != 0 {
+		batch.flags &^= batchLingering
 		a.unlink(&a.lingering, lingerLinks, b)
 	}
 }
 
-// end says how a batch that is in no queue ended.
-func (a *accumulator) end(b BatchID, outcome Outcome, code ProduceError, offset kafka.Offset, out []Effect) []Effect {
+// completeBatch completes a batch that is not in any queue and emits its BatchDone effect.
+func (a *accumulator) completeBatch(b BatchID, outcome Outcome, code ProduceError, offset kafka.Offset, out []Effect) []Effect {
 	batch := &a.batches[b]
-	batch.state = batchEnded
-	a.unlink(&a.born, bornLinks, b)
-	a.partitions[batch.Partition].buffered -= int64(batch.Count)
-	a.records -= int64(batch.Count)
-	a.retire(b)
+	batch.state = batchCompleted
+	a.unlink(&a.incomplete, incompleteLinks, b)
+	a.partitions[batch.Partition].bufferedRecords -= int64(batch.Count)
+	a.recordCount -= int64(batch.Count)
+	a.releaseBatch(b)
 	return append(out, Effect{Kind: BatchDone, Batch: b, Outcome: outcome, Error: code, Offset: offset})
 }
 
-// retire gives back what an ended batch holds, as soon as it may. The memory of
-// a Java batch that expires in flight stays taken until its request ends
-// (Sender.failBatch, KAFKA-19012); kgo counts records, which end with it.
-func (a *accumulator) retire(b BatchID) {
+// releaseBatch frees the memory and slot of a completed batch as soon as possible. A Java batch
+// that expires in flight holds its memory until its request finishes (Sender.failBatch,
+// KAFKA-19012). kgo counts records, which are released when the batch completes.
+func (a *accumulator) releaseBatch(b BatchID) {
 	batch := &a.batches[b]
-	if batch.state != batchEnded {
+	if batch.state != batchCompleted {
 		return
 	}
 	if batch.flags&batchInFlight == 0 || a.client == scenario.FranzGo {
-		a.memory -= batch.memory
-		batch.memory = 0
-		a.freed = true
+		a.memoryUsed -= batch.reservedMemory
+		batch.reservedMemory = 0
+		a.memoryFreed = true
 	}
 	if batch.flags&batchInFlight == 0 {
 		batch.state = batchRetired
-		a.limbo = append(a.limbo, b)
+		a.retiredBatches = append(a.retiredBatches, b)
 	}
 }
 
-// sweep frees the slots that the last input retired.
-func (a *accumulator) sweep() {
-	for _, b := range a.limbo {
+// freeRetiredBatches makes the batch slots that the previous input retired available for reuse.
+func (a *accumulator) freeRetiredBatches() {
+	for _, b := range a.retiredBatches {
 		a.batches[b].state, a.batches[b].Next = batchFree, a.freeBatch
 		a.freeBatch = b
 	}
-	a.limbo = a.limbo[:0]
+	a.retiredBatches = a.retiredBatches[:0]
 }
 
-// Oldest is when the first of the batches began that have not ended; Never without one.
-func (p *Producer) Oldest() sim.Time {
-	if p.acc.born.head == NoBatch {
+// OldestBatchTime returns the creation time of the oldest incomplete batch, or Never if there is
+// none.
+func (p *Producer) OldestBatchTime() sim.Time {
+	if p.acc.incomplete.head == NoBatch {
 		return sim.Never
 	}
-	return p.acc.batches[p.acc.born.head].Created
+	return p.acc.batches[p.acc.incomplete.head].Created
 }
 
-// Batch is a batch of p, to be read until the next input.
+// Batch returns the batch with id b. The pointer is read-only and valid until the next input.
 func (p *Producer) Batch(b BatchID) *Batch { return &p.acc.batches[b] }

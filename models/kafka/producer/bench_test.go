@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// javaConfig is the Java client's defaults.
+// javaConfig returns the Java client's default settings.
 func javaConfig() scenario.ProducerConfig {
 	return scenario.ProducerConfig{
 		Acks: scenario.AcksAll, Idempotence: true, Linger: 5 * time.Millisecond, BatchSize: 16 * unit.KiB,
@@ -25,7 +25,7 @@ func javaConfig() scenario.ProducerConfig {
 	}
 }
 
-// kgoConfig is franz-go's defaults, without compression.
+// kgoConfig returns franz-go's default settings, without compression.
 func kgoConfig() scenario.ProducerConfig {
 	return scenario.ProducerConfig{
 		Acks: scenario.AcksAll, Idempotence: true, Linger: 10 * time.Millisecond, BatchSize: 1000012,
@@ -38,19 +38,18 @@ func kgoConfig() scenario.ProducerConfig {
 	}
 }
 
-// A steadyProducer is a client in steady state: each request is answered 2 ms
-// after it was sent, and nothing fails.
+// A steadyProducer drives a producer in steady state: every request succeeds 2 ms after it is sent.
 type steadyProducer struct {
-	p       *Producer
-	now     sim.Time
-	wake    sim.Time
-	effects []Effect
-	sent    []steadyRequest // a ring: first in, first out
-	head    int
-	results []BatchResult
-	size    unit.Bytes
-	batches int
-	view    []PartitionView
+	p        *Producer
+	now      sim.Time
+	wakeAt   sim.Time
+	effects  []Effect
+	inFlight []steadyRequest // FIFO queue of requests, starting at head
+	head     int
+	results  []BatchResult
+	size     unit.Bytes
+	batches  int
+	view     []PartitionMetadata
 }
 
 type steadyRequest struct {
@@ -69,70 +68,70 @@ func newSteadyProducer(client scenario.Client, size unit.Bytes) *steadyProducer 
 		o.Config.BufferRecords = 100_000
 	}
 	s := &steadyProducer{
-		p: New(o), wake: sim.Never, size: size, results: make([]BatchResult, 12),
-		sent: make([]steadyRequest, 0, 1024), effects: make([]Effect, 0, 1024),
+		p: New(o), wakeAt: sim.Never, size: size, results: make([]BatchResult, 12),
+		inFlight: make([]steadyRequest, 0, 1024), effects: make([]Effect, 0, 1024),
 	}
 	for part := range 12 {
-		s.view = append(s.view, PartitionView{Leader: kafka.BrokerID(1 + part%3), InSync: true})
+		s.view = append(s.view, PartitionMetadata{Leader: kafka.BrokerID(1 + part%3), InSync: true})
 		s.results[part].Leader = kafka.NoBroker
 	}
-	s.take(s.p.Start(0, s.effects[:0]))
+	s.applyEffects(s.p.Start(0, s.effects[:0]))
 	for range 20000 {
-		s.record()
+		s.sendRecord()
 	}
 	return s
 }
 
-func (s *steadyProducer) take(effects []Effect) {
+func (s *steadyProducer) applyEffects(effects []Effect) {
 	metadata, connect := false, kafka.NoBroker
 	for i := range effects {
 		switch e := &effects[i]; e.Kind {
 		case WakeAt:
-			s.wake = e.At
+			s.wakeAt = e.At
 		case SendProduce:
-			s.sent = append(s.sent, steadyRequest{e.Request, e.Count, s.now.Add(2 * time.Millisecond)})
+			s.inFlight = append(s.inFlight, steadyRequest{e.Request, e.Count, s.now.Add(2 * time.Millisecond)})
 			s.batches += int(e.Count)
 		case RequestMetadata:
 			metadata = true
 		case ConnectTo:
 			connect = e.Broker
-		case BatchDone, BatchCut, RecordAdmitted, RecordDropped, DisconnectFrom:
+		case BatchDone, SplitBatchCreated, RecordAdmitted, RecordDropped, DisconnectFrom:
 		}
 	}
 	s.effects = effects[:0]
 	if metadata {
-		s.take(s.p.OnMetadata(s.now, s.view, s.effects))
+		s.applyEffects(s.p.OnMetadata(s.now, s.view, s.effects))
 	}
 	if connect != kafka.NoBroker {
-		s.take(s.p.OnConnected(s.now, connect, s.effects))
+		s.applyEffects(s.p.OnConnected(s.now, connect, s.effects))
 	}
 }
 
-// record sends one record 10 µs after the one before: 100,000 a second.
-func (s *steadyProducer) record() {
+// sendRecord advances time by 10 µs and sends one record, for a rate of 100,000 records per second.
+func (s *steadyProducer) sendRecord() {
 	s.now += sim.Time(10 * time.Microsecond)
-	for s.wake <= s.now {
-		s.wake = sim.Never
-		s.take(s.p.OnWake(s.now, s.effects))
+	for s.wakeAt <= s.now {
+		s.wakeAt = sim.Never
+		s.applyEffects(s.p.OnWake(s.now, s.effects))
 	}
-	for s.head < len(s.sent) && s.sent[s.head].due <= s.now {
-		r := s.sent[s.head]
+	for s.head < len(s.inFlight) && s.inFlight[s.head].due <= s.now {
+		r := s.inFlight[s.head]
 		s.head++
-		if s.head == len(s.sent) {
-			s.sent, s.head = s.sent[:0], 0
+		if s.head == len(s.inFlight) {
+			s.inFlight, s.head = s.inFlight[:0], 0
 		} else if s.head == 512 {
-			s.sent, s.head = s.sent[:copy(s.sent, s.sent[s.head:])], 0
+			s.inFlight, s.head = s.inFlight[:copy(s.inFlight, s.inFlight[s.head:])], 0
 		}
-		s.take(s.p.OnProduceResponse(s.now, r.id, s.results[:r.count], s.effects))
+		s.applyEffects(s.p.OnProduceResponse(s.now, r.id, s.results[:r.count], s.effects))
 	}
 	_, _, _, out := s.p.Record(s.now, Record{ID: 1, Partition: AnyPartition, Size: s.size}, s.effects)
-	s.take(out)
+	s.applyEffects(out)
 }
 
 func TestProducerAllocatesNothing(t *testing.T) {
 	for _, client := range []scenario.Client{scenario.Java, scenario.FranzGo} {
 		s := newSteadyProducer(client, 1000)
-		if n := testing.AllocsPerRun(20000, s.record); n != 0 {
+		if n := testing.AllocsPerRun(20000, s.sendRecord); n != 0 {
 			t.Errorf("client %d: %v allocations a record", client, n)
 		}
 		if s.batches < 100 {
@@ -157,7 +156,7 @@ func BenchmarkProducer(b *testing.B) {
 			s.batches = 0
 			b.ReportAllocs()
 			for b.Loop() {
-				s.record()
+				s.sendRecord()
 			}
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(max(1, s.batches)), "ns/batch")
 		})

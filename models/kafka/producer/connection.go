@@ -17,70 +17,73 @@ const (
 	connectionOpen
 )
 
-// A producerBroker is what a producer knows of one broker.
+// A producerBroker holds a producer's connection state for one broker.
 type producerBroker struct {
-	state       connectionState
-	lost        bool  // was lost or could not be opened, and is not open again
-	unnamed     bool  // Java: metadata does not name the broker
-	redialed    bool  // kgo: this is the second attempt at once
-	answered    bool  // kgo: has answered a request
-	pause       bool  // kgo: of the answer being taken: something is sent again after a back-off
-	stale       bool  // kgo: likewise: it named a leader that is no news
-	asks        bool  // kgo: likewise: something waits for metadata
-	paced       bool  // acks=0: its socket is full, and takes a request when the broker has read one
-	unread      bool  // that is still to come
-	measured    bool  // readyAt and drainedAt are set
-	failures    int32 // in a row: of connections (Java), of requests (kgo)
-	dials       int32 // Java: of them, the latest that were never open
-	limit       int   // of requests in flight
-	inFlight    int
-	requestHead int32 // oldest in flight
-	requestTail int32
-	drainFrom   int32    // partition at which the next request begins
-	notBefore   sim.Time // back-off: no connection (Java), no request (kgo) before
-	waitUntil   sim.Time // notBefore, if something waits for it; else Never
-	throttled   sim.Time // for its quota the broker reads nothing before
-	tried       sim.Time // Java: last attempt to connect, or end of the connection
-	readyAt     sim.Time // last time there was something to send
-	drainedAt   sim.Time // last time something could be sent then
+	state               connectionState
+	unreachable         bool  // the connection was lost or failed to open, and has not reopened
+	missingFromMetadata bool  // Java: the latest metadata does not list this broker
+	redialed            bool  // kgo: the current dial is the immediate second attempt
+	hasResponded        bool  // kgo: the broker has responded to at least one request
+	needsBackoff        bool  // kgo: a batch in the current response must be retried after a backoff
+	gotStaleLeaderHint  bool  // kgo: the current response had a leader hint that was not newer
+	needsMetadata       bool  // kgo: a batch in the current response must wait for metadata
+	socketFull          bool  // acks=0: the socket is full and accepts a request only after the broker reads one
+	hasUnreadRequest    bool  // acks=0: the broker has not yet read the last request on a full socket
+	hasLatencyStats     bool  // readyAt and drainedAt are set
+	failures            int32 // consecutive failures of connections (Java) or requests (kgo)
+	connectFailures     int32 // Java: consecutive connection attempts that never opened
+	maxInFlight         int   // maximum number of requests in flight
+	inFlight            int
+	requestHead         int32 // oldest request in flight
+	requestTail         int32
+	drainFrom           int32    // partition at which the next request begins
+	notBefore           sim.Time // end of the backoff for connections (Java) or requests (kgo)
+	waitUntil           sim.Time // notBefore if a batch is waiting for it; otherwise Never
+	throttledUntil      sim.Time // the broker reads nothing until then because of a quota
+	lastAttemptAt       sim.Time // Java: time of the last connection attempt or disconnect
+	readyAt             sim.Time // last time that a batch was ready for this broker
+	drainedAt           sim.Time // last time that a ready batch could actually be sent
 }
 
-// A connections value is what a producer knows of all brokers, and its requests in flight to them
+// connections holds a producer's state for all brokers and its requests in flight
 // (NetworkClient.java, InFlightRequests.java).
 type connections struct {
 	client  scenario.Client
 	config  *scenario.ProducerConfig
-	brokers []producerBroker // by id; 0 is unused
+	brokers []producerBroker // indexed by broker id; entry 0 is unused
 
-	requests    []producerRequest
-	freeRequest int32
-	serial      int64
+	requests      []producerRequest
+	freeRequest   int32
+	requestSerial int64
 }
 
-// reset closes and forgets all of them. Numbers of requests go on.
+// reset closes all connections and drops their requests. Request serial numbers are not reset.
 func (c *connections) reset() {
 	for b := range c.brokers {
-		c.brokers[b] = producerBroker{requestHead: noRequest, requestTail: noRequest, waitUntil: sim.Never, limit: c.config.MaxInFlight}
+		c.brokers[b] = producerBroker{requestHead: noRequest, requestTail: noRequest, waitUntil: sim.Never, maxInFlight: c.config.MaxInFlight}
 		if c.client == scenario.FranzGo && c.config.Idempotence {
-			c.brokers[b].limit = 1
+			c.brokers[b].maxInFlight = 1
 		}
 	}
 	c.requests, c.freeRequest = c.requests[:0], noRequest
 }
 
-// failing reports whether the broker cannot be reached, as far as is known.
-func (b *producerBroker) failing() bool { return b.lost }
+// isUnreachable reports whether the connection to the broker was lost or failed to open.
+func (b *producerBroker) isUnreachable() bool { return b.unreachable }
 
-// Waits reports whether a request to the broker is without an answer.
-func (p *Producer) Waits(id kafka.BrokerID) bool { return p.connections.brokers[id].inFlight > 0 }
+// HasRequestsInFlight reports whether any request to the broker is awaiting a response.
+func (p *Producer) HasRequestsInFlight(id kafka.BrokerID) bool {
+	return p.connections.brokers[id].inFlight > 0
+}
 
-// OnThrottle says that the answer that comes next has a throttle time. Java sends nothing to the broker for so long, and
-// gives the requests in flight as much longer (NetworkClient.maybeThrottle). kgo goes on making requests, which wait to be
-// written, and whose time begins then (broker.go writeRequest).
+// OnThrottle notifies the producer that the next response carries a throttle time. Java sends
+// nothing to the broker during that time and extends the timeouts of its requests in flight
+// (NetworkClient.maybeThrottle). kgo keeps creating requests, but they are written, and their
+// timeouts start, only when the throttle ends (broker.go writeRequest).
 func (p *Producer) OnThrottle(now sim.Time, id kafka.BrokerID, throttle time.Duration) {
 	b := &p.connections.brokers[id]
 	if p.client == scenario.FranzGo {
-		b.throttled = now.Add(throttle)
+		b.throttledUntil = now.Add(throttle)
 		return
 	}
 	b.notBefore = now.Add(throttle)
@@ -89,102 +92,102 @@ func (p *Producer) OnThrottle(now sim.Time, id kafka.BrokerID, throttle time.Dur
 	}
 }
 
-// OnRead says that a broker with a quota has read a request with acks=0, and reads the next one after a throttle time. No
-// answer tells the client of that: its socket fills, and from then on takes no more than the broker reads.
-func (p *Producer) OnRead(now sim.Time, id kafka.BrokerID, throttle time.Duration, out []Effect) []Effect {
+// OnRequestRead notifies the producer that a broker with a quota has read an acks=0 request and
+// will read the next one after the throttle time. The client gets no response. Instead its socket
+// fills up and then accepts requests only as fast as the broker reads them.
+func (p *Producer) OnRequestRead(now sim.Time, id kafka.BrokerID, throttle time.Duration, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	if p.dead || b.state != connectionOpen || throttle == 0 && !b.paced {
+	if p.crashed || b.state != connectionOpen || throttle == 0 && !b.socketFull {
 		return out
 	}
-	p.acc.sweep()
-	b.paced, b.unread, b.notBefore = true, false, now.Add(throttle)
-	p.acc.touch(id)
-	return p.settle(now, out)
+	p.acc.freeRetiredBatches()
+	b.socketFull, b.hasUnreadRequest, b.notBefore = true, false, now.Add(throttle)
+	p.acc.markBrokerDirty(id)
+	return p.advance(now, out)
 }
 
-// connect asks for a connection to a broker. Java waits the longer for it the more attempts
-// have failed (ClusterConnectionStates.updateConnectionSetupTimeout).
+// connect requests a connection to a broker. Java's setup timeout grows with the number of failed
+// attempts (ClusterConnectionStates.updateConnectionSetupTimeout).
 func (p *Producer) connect(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	b.state, b.tried = connectionPending, now
+	b.state, b.lastAttemptAt = connectionPending, now
 	timeout := p.config.ConnectTimeout
 	if p.client == scenario.Java {
-		timeout = p.jitter(timeout, p.config.ConnectTimeoutMax, b.dials)
+		timeout = p.jitteredBackoff(timeout, p.config.ConnectTimeoutMax, b.connectFailures)
 	}
 	return append(out, Effect{Kind: ConnectTo, Broker: id, Timeout: timeout})
 }
 
-// OnConnected says that the connection asked for is open.
+// OnConnected notifies the producer that the requested connection is open.
 func (p *Producer) OnConnected(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	if p.dead || b.state != connectionPending {
+	if p.crashed || b.state != connectionPending {
 		return out
 	}
-	p.acc.sweep()
-	b.state, b.lost, b.redialed = connectionOpen, false, false
+	p.acc.freeRetiredBatches()
+	b.state, b.unreachable, b.redialed = connectionOpen, false, false
 	if p.client == scenario.Java {
-		b.failures, b.dials, b.notBefore = 0, 0, 0
+		b.failures, b.connectFailures, b.notBefore = 0, 0, 0
 	}
-	p.acc.touch(id)
-	return p.settle(now, out)
+	p.acc.markBrokerDirty(id)
+	return p.advance(now, out)
 }
 
-// OnConnectFailed says that the connection asked for could not be opened.
-// The Java client tries again after reconnect.backoff.ms. kgo dials for a
-// request, which fails: when refused, its partitions wait for metadata; when
-// nobody answers, it dials once more, then backs off (broker.go handleReq,
-// sink.go handleReqClientErr).
-func (p *Producer) OnConnectFailed(now sim.Time, id kafka.BrokerID, why ConnectFailure, out []Effect) []Effect {
+// OnConnectFailed notifies the producer that the requested connection could not be opened. The Java
+// client retries after reconnect.backoff.ms. kgo dials on behalf of a request, which fails: if the
+// connection is refused, the request's partitions wait for metadata; on a timeout, kgo dials once
+// more and then backs off (broker.go handleReq, sink.go handleReqClientErr).
+func (p *Producer) OnConnectFailed(now sim.Time, id kafka.BrokerID, cause ConnectFailure, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	if p.dead || b.state != connectionPending {
+	if p.crashed || b.state != connectionPending {
 		return out
 	}
-	p.acc.sweep()
-	b.state, b.lost = connectionNone, true
+	p.acc.freeRetiredBatches()
+	b.state, b.unreachable = connectionNone, true
 	switch {
 	case p.client == scenario.Java:
-		b.dials++
+		b.connectFailures++
 		p.backOffConnection(now, id)
-	case why == ConnectionRefused:
+	case cause == ConnectionRefused:
 		b.redialed = false
-		out = p.refusedKgo(now, id, out)
+		out = p.handleConnectionRefusedKgo(now, id, out)
 	case !b.redialed:
 		b.redialed = true
 	default:
 		b.redialed = false
 		p.backOffKgo(now, id)
 	}
-	p.acc.touch(id)
-	return p.settle(now, out)
+	p.acc.markBrokerDirty(id)
+	return p.advance(now, out)
 }
 
-// backOffConnection is ClusterConnectionStates.disconnected and
-// DefaultMetadataUpdater.handleServerDisconnect: metadata that could not be asked for
-// because of it counts as a failed request.
+// backOffConnection starts the Java client's reconnect backoff
+// (ClusterConnectionStates.disconnected, DefaultMetadataUpdater.handleServerDisconnect). A metadata
+// request that was due counts as failed.
 func (p *Producer) backOffConnection(now sim.Time, id kafka.BrokerID) {
 	b := &p.connections.brokers[id]
-	b.tried = now
-	if p.metadata.known && p.metadata.due(now, p.config.MetadataMaxAge) <= now {
-		p.metadataFailed(now)
+	b.lastAttemptAt = now
+	if p.metadata.received && p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) <= now {
+		p.recordMetadataFailure(now)
 	}
-	b.notBefore = now.Add(p.jitter(p.config.ReconnectBackoff, p.config.ReconnectBackoffMax, b.failures))
+	b.notBefore = now.Add(p.jitteredBackoff(p.config.ReconnectBackoff, p.config.ReconnectBackoffMax, b.failures))
 	b.failures++
-	p.metadata.wanted = true
+	p.metadata.needsUpdate = true
 }
 
-// OnDisconnected says that the peer closed or reset the open connection, as
-// when its process dies: all requests in flight on it have failed.
+// OnDisconnected notifies the producer that the broker closed or reset the connection, for example
+// because its process died. All requests in flight on the connection fail.
 func (p *Producer) OnDisconnected(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
-	if p.dead || p.connections.brokers[id].state != connectionOpen {
+	if p.crashed || p.connections.brokers[id].state != connectionOpen {
 		return out
 	}
-	p.acc.sweep()
+	p.acc.freeRetiredBatches()
 	out = p.dropConnection(now, id, ProduceNetworkError, out)
-	return p.settle(now, out)
+	return p.advance(now, out)
 }
 
-// timeOutRequests gives up the connections whose oldest request has been
-// without an answer for too long (NetworkClient.handleTimedOutRequests).
+// timeOutRequests closes the connections whose oldest request has timed out
+// (NetworkClient.handleTimedOutRequests).
 func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 	for id := range p.connections.brokers {
 		head := p.connections.brokers[id].requestHead
@@ -200,27 +203,27 @@ func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 // dropConnection fails every request in flight to a broker, oldest first.
 func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceError, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	b.state, b.lost = connectionNone, true
-	b.throttled, b.paced, b.unread = 0, false, false
+	b.state, b.unreachable = connectionNone, true
+	b.throttledUntil, b.socketFull, b.hasUnreadRequest = 0, false, false
 	if p.client == scenario.Java {
-		b.dials = 0
-		if p.metadata.asked && p.metadata.node == id {
-			p.metadataFailed(now)
+		b.connectFailures = 0
+		if p.metadata.inFlight && p.metadata.node == id {
+			p.recordMetadataFailure(now)
 		}
 		p.backOffConnection(now, id)
 	}
 	for b.requestHead != noRequest {
 		first := p.connections.closeRequest(now, b.requestHead)
 		if p.client == scenario.FranzGo {
-			out = p.brokenKgo(now, id, first, out)
+			out = p.handleLostRequestKgo(now, id, first, out)
 			continue
 		}
 		for batch := first; batch != NoBatch; batch = p.acc.batches[batch].Next {
 			part := p.acc.batches[batch].Partition
-			out = p.completeJava(now, batch, BatchResult{Error: code, Offset: -1, Leader: kafka.NoBroker}, out)
-			p.acc.refresh(now, part)
+			out = p.handleBatchResultJava(now, batch, BatchResult{Error: code, Offset: -1, Leader: kafka.NoBroker}, out)
+			p.acc.updateReadiness(now, part)
 		}
 	}
-	p.acc.touch(id)
+	p.acc.markBrokerDirty(id)
 	return out
 }

@@ -9,73 +9,74 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// noteLeader remembers at which attempt a batch has seen its leader change: a
-// retry for a new leader does not wait (ProducerBatch.maybeUpdateLeaderEpoch,
+// maybeUpdateLeaderEpoch records the attempt at which a batch saw its leader change, because a
+// retry to a new leader skips the backoff (ProducerBatch.maybeUpdateLeaderEpoch,
 // hasLeaderChangedForTheOngoingRetry; KIP-951).
-func (a *accumulator) noteLeader(q *producerPartition, b *Batch) {
-	if q.epoch > b.leaderEpoch {
-		b.leaderEpoch = q.epoch
-		b.leaderChanged = b.attempts
+func (a *accumulator) maybeUpdateLeaderEpoch(q *producerPartition, b *Batch) {
+	if q.leaderEpoch > b.leaderEpoch {
+		b.leaderEpoch = q.leaderEpoch
+		b.attemptsAtLeaderChange = b.attempts
 	}
-	if b.attempts > 0 && b.leaderChanged == b.attempts {
+	if b.attempts > 0 && b.attemptsAtLeaderChange == b.attempts {
 		b.retryAt = 0
 	}
 }
 
-// answeredJava is Sender.handleProduceResponse. Leaders named in the answer are
-// believed after all of its batches were looked at.
-func (p *Producer) answeredJava(now sim.Time, first BatchID, results []BatchResult, out []Effect) []Effect {
+// handleResponseJava handles a produce response as the Java client does
+// (Sender.handleProduceResponse). Leader hints are applied after all batches have been processed.
+func (p *Producer) handleResponseJava(now sim.Time, first BatchID, results []BatchResult, out []Effect) []Effect {
 	i := 0
 	for b := first; b != NoBatch; b = p.acc.batches[b].Next {
-		out = p.completeJava(now, b, results[i], out)
+		out = p.handleBatchResultJava(now, b, results[i], out)
 		i++
 	}
 	i = 0
 	for b := first; b != NoBatch; b = p.acc.batches[b].Next {
 		part, r := p.acc.batches[b].Partition, results[i]
 		q := &p.acc.partitions[part]
-		if r.Error == ProduceNotLeader && r.Leader != kafka.NoBroker && r.Epoch > q.epoch {
-			q.epoch = r.Epoch
+		if r.Error == ProduceNotLeader && r.Leader != kafka.NoBroker && r.Epoch > q.leaderEpoch {
+			q.leaderEpoch = r.Epoch
 			p.acc.setLeader(part, r.Leader)
 		}
-		p.acc.refresh(now, part)
+		p.acc.updateReadiness(now, part)
 		i++
 	}
 	return out
 }
 
-// completeJava is Sender.completeBatch for one batch that comes back.
-func (p *Producer) completeJava(now sim.Time, id BatchID, r BatchResult, out []Effect) []Effect {
+// handleBatchResultJava completes, retries, splits or fails one batch according to its result
+// (Sender.completeBatch).
+func (p *Producer) handleBatchResultJava(now sim.Time, id BatchID, r BatchResult, out []Effect) []Effect {
 	b := &p.acc.batches[id]
 	q := &p.acc.partitions[b.Partition]
 	b.flags &^= batchInFlight
 	q.inFlight--
 	q.muted = false
-	if r.Error.StaleMetadata() {
-		p.metadata.wanted = true
+	if r.Error.IndicatesStaleMetadata() {
+		p.metadata.needsUpdate = true
 	}
 	success := r.Error == ProduceOK || r.Error == ProduceDuplicateSequence
 	if success && b.flags&batchSequenced != 0 {
-		q.lastAcked = max(q.lastAcked, replication.AddSequence(b.Sequence, b.Count-1))
+		q.lastAckedSequence = max(q.lastAckedSequence, replication.AddSequence(b.Sequence, b.Count-1))
 	}
 	switch {
-	case b.state == batchEnded: // it expired in flight
-		p.acc.retire(id)
+	case b.state == batchCompleted: // the batch expired while in flight
+		p.acc.releaseBatch(id)
 		return out
 	case success:
-		p.sequences.forget(&p.acc, q, id)
-		return p.acc.end(id, OutcomeAcked, r.Error, r.Offset, out)
+		p.sequences.untrackBatch(&p.acc, q, id)
+		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
 	case r.Error == ProduceMessageTooLarge && b.Count > 1:
 		return p.splitJava(q, id, r.Records, out)
 	case p.canRetry(now, q, b, r.Error):
-		p.acc.requeue(now, q, id, p.jitter(p.config.RetryBackoff, p.config.RetryBackoffMax, b.attempts))
+		p.acc.requeue(now, q, id, p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.attempts))
 		return out
 	default:
-		return p.failJava(now, q, id, r.Error, out)
+		return p.failBatchJava(now, q, id, r.Error, out)
 	}
 }
 
-// canRetry is Sender.canRetry.
+// canRetry reports whether the Java client retries b after the given error (Sender.canRetry).
 func (p *Producer) canRetry(now sim.Time, q *producerPartition, b *Batch, code ProduceError) bool {
 	switch {
 	case b.Created.Add(p.config.DeliveryTimeout) <= now, int64(b.attempts) >= p.config.Retries:
@@ -83,23 +84,23 @@ func (p *Producer) canRetry(now sim.Time, q *producerPartition, b *Batch, code P
 	case p.config.Idempotence:
 		return p.sequences.canRetrySequence(q, b, code)
 	}
-	return code.Retriable()
+	return code.IsRetriable()
 }
 
-// requeue is RecordAccumulator.reenqueue.
+// requeue puts a failed batch back into its queue for a retry after backOff
+// (RecordAccumulator.reenqueue).
 func (a *accumulator) requeue(now sim.Time, q *producerPartition, id BatchID, backOff time.Duration) {
 	b := &a.batches[id]
 	b.attempts++
 	b.flags |= batchRetried
 	b.retryAt = now.Add(backOff)
-	a.enqueue(q, a.placeInQueue(q, b), id)
-	a.refresh(now, b.Partition)
+	a.enqueue(q, a.requeuePredecessor(q, b), id)
+	a.updateReadiness(now, b.Partition)
 }
 
-// placeInQueue is the batch behind which one that comes back is queued: that with the
-// sequence before its own, or NoBatch, which makes it the first
-// (RecordAccumulator.insertInSequenceOrder).
-func (a *accumulator) placeInQueue(q *producerPartition, b *Batch) BatchID {
+// requeuePredecessor returns the queued batch after which b must be inserted to preserve sequence
+// order, or NoBatch if b belongs at the head (RecordAccumulator.insertInSequenceOrder).
+func (a *accumulator) requeuePredecessor(q *producerPartition, b *Batch) BatchID {
 	after := NoBatch
 	if b.flags&batchSequenced != 0 {
 		for next := q.queue.head; next != NoBatch; next = a.batches[next].links[queueLinks].next {
@@ -112,32 +113,32 @@ func (a *accumulator) placeInQueue(q *producerPartition, b *Batch) BatchID {
 	return after
 }
 
-// failJava gives a batch up that came back with an error.
-func (p *Producer) failJava(now sim.Time, q *producerPartition, id BatchID, code ProduceError, out []Effect) []Effect {
+// failBatchJava permanently fails a batch that got an error.
+func (p *Producer) failBatchJava(now sim.Time, q *producerPartition, id BatchID, code ProduceError, out []Effect) []Effect {
 	b := &p.acc.batches[id]
 	outcome := OutcomeFatal
 	switch {
 	case b.Created.Add(p.config.DeliveryTimeout) <= now:
 		outcome = OutcomeExpired
-	case code.Retriable():
+	case code.IsRetriable():
 		outcome = OutcomeRetriesExhausted
 	}
-	// TransactionManager.handleFailedBatch: while retries are left, the broker
-	// did not take the sequence, so the partition's sequences begin anew.
+	// If retries were left, the broker did not accept the sequence, so the partition's sequences
+	// restart in a new epoch (TransactionManager.handleFailedBatch).
 	if b.flags&batchSequenced != 0 && (code == ProduceOutOfOrderSequence || int64(b.attempts) < p.config.Retries) {
-		p.sequences.requestBump(q)
+		p.sequences.requestEpochBump(q)
 	}
-	p.sequences.forget(&p.acc, q, id)
-	return p.acc.end(id, outcome, code, -1, out)
+	p.sequences.untrackBatch(&p.acc, q, id)
+	return p.acc.completeBatch(id, outcome, code, -1, out)
 }
 
-// expireBatches gives up what is older than delivery.timeout.ms, in flight or
-// not; what is in flight may be written all the same (Sender.sendProducerData).
+// expireBatches fails all Java batches older than delivery.timeout.ms. This includes batches in
+// flight, which the broker may still append (Sender.sendProducerData).
 func (p *Producer) expireBatches(now sim.Time, out []Effect) []Effect {
 	if p.client != scenario.Java {
 		return out
 	}
-	for id := p.acc.born.head; id != NoBatch && p.acc.batches[id].Created.Add(p.config.DeliveryTimeout) <= now; id = p.acc.born.head {
+	for id := p.acc.incomplete.head; id != NoBatch && p.acc.batches[id].Created.Add(p.config.DeliveryTimeout) <= now; id = p.acc.incomplete.head {
 		b := &p.acc.batches[id]
 		part := b.Partition
 		q := &p.acc.partitions[part]
@@ -147,9 +148,9 @@ func (p *Producer) expireBatches(now sim.Time, out []Effect) []Effect {
 		if b.flags&batchSequenced != 0 && b.flags&batchRetried != 0 {
 			p.sequences.markUnresolved(q, b)
 		}
-		p.sequences.forget(&p.acc, q, id)
-		out = p.acc.end(id, OutcomeExpired, ProduceOK, -1, out)
-		p.acc.refresh(now, part)
+		p.sequences.untrackBatch(&p.acc, q, id)
+		out = p.acc.completeBatch(id, OutcomeExpired, ProduceOK, -1, out)
+		p.acc.updateReadiness(now, part)
 	}
 	return out
 }

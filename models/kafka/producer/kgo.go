@@ -6,18 +6,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// kgoMaxInFlight is how many produce requests an idempotent kgo has in flight to
-// one broker once that has answered (sink.go firstRespCheck); before, it is one.
+// kgoMaxInFlight is the number of produce requests that an idempotent kgo client keeps in flight to
+// a broker after its first response (sink.go firstRespCheck). Until then the limit is one.
 const kgoMaxInFlight = 5
 
-// drainKgo is sink.createReq: the first unsent batch of each partition that
-// the broker leads, whether it still lingers or not.
+// drainKgo builds a request from the first unsent batch of each partition that the broker leads,
+// including batches that are still lingering (sink.createReq).
 func (p *Producer) drainKgo(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
 	b := &p.connections.brokers[id]
 	d := drainedBatches{first: NoBatch, last: NoBatch}
 	start := p.acc.drainStart(id, b.drainFrom)
 	b.drainFrom = start + 1
-	for part := range p.acc.round(id, start) {
+	for part := range p.acc.partitionsToDrain(id, start) {
 		out = p.drainPartitionKgo(now, id, part, &d, out)
 	}
 	if b.drainFrom >= int32(len(p.acc.partitions)) {
@@ -29,44 +29,44 @@ func (p *Producer) drainKgo(now sim.Time, id kafka.BrokerID, out []Effect) (drai
 func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, part int32, d *drainedBatches, out []Effect) []Effect {
 	q := &p.acc.partitions[part]
 	head := q.queue.head
-	// Several requests are only in flight while answers are good: a broker takes
-	// any sequence of a producer that it does not know (franz-go #223).
-	if q.failing || q.inFlight > 0 && (q.flightOn != id || !q.proven) {
+	// A partition has several requests in flight only after a successful response, because a broker
+	// accepts any sequence from an unknown producer (franz-go #223).
+	if q.awaitingMetadata || q.inFlight > 0 && (q.inFlightBroker != id || !q.lastSendSucceeded) {
 		return out
 	}
 	if d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize {
 		return out
 	}
-	if q.flight.head == NoBatch {
-		if outcome := p.acc.giveUpKgo(now, head); outcome != 0 {
+	if q.unacked.head == NoBatch {
+		if outcome := p.acc.failureOutcomeKgo(now, head); outcome != 0 {
 			return p.acc.failAllKgo(now, part, outcome, ProduceOK, out)
 		}
-		if q.restart {
-			q.restart = false
-			q.next, q.firstUnanswered = 0, 0
+		if q.needsSequenceReset {
+			q.needsSequenceReset = false
+			q.nextSequence, q.firstUnackedSequence = 0, 0
 		}
 	}
-	p.acc.take(d, head)
+	p.acc.drainBatch(d, head)
 	batch := &p.acc.batches[head]
-	batch.flags |= batchUnanswered
+	batch.flags |= batchAwaitingResponse
 	if p.config.Idempotence {
 		batch.flags |= batchSequenced
-		batch.ProducerID, batch.Epoch, batch.Sequence = p.sequences.id, p.sequences.epoch, q.next
+		batch.ProducerID, batch.Epoch, batch.Sequence = p.sequences.producerID, p.sequences.epoch, q.nextSequence
 	}
-	q.next = replication.AddSequence(q.next, batch.Count)
-	q.flightOn = id
-	p.acc.pushBack(&q.flight, flightLinks, head)
-	p.acc.refresh(now, part)
+	q.nextSequence = replication.AddSequence(q.nextSequence, batch.Count)
+	q.inFlightBroker = id
+	p.acc.pushBack(&q.unacked, unackedLinks, head)
+	p.acc.updateReadiness(now, part)
 	return out
 }
 
-// giveUpKgo says why a partition's first batch may and must be given up, or 0
-// (recBatch.maybeFailErr). An idempotent producer must not give up what may be
-// in a log.
-func (a *accumulator) giveUpKgo(now sim.Time, id BatchID) Outcome {
+// failureOutcomeKgo returns the outcome with which a partition's oldest batch must fail, or 0 if it
+// should be kept (recBatch.maybeFailErr). An idempotent producer never fails a batch that may be in
+// a log.
+func (a *accumulator) failureOutcomeKgo(now sim.Time, id BatchID) Outcome {
 	b := &a.batches[id]
 	switch {
-	case a.config.Idempotence && b.flags&(batchUnanswered|batchUnsure) != 0:
+	case a.config.Idempotence && b.flags&(batchAwaitingResponse|batchMaybeAppended) != 0:
 		return 0
 	case now > b.Created.Add(a.config.DeliveryTimeout):
 		return OutcomeExpired
@@ -76,115 +76,120 @@ func (a *accumulator) giveUpKgo(now sim.Time, id BatchID) Outcome {
 	return 0
 }
 
-// firstOf is a partition's oldest batch, the only one whose answer counts
+// oldestBatch returns the partition's oldest batch. kgo ignores the results of all other batches
 // (isOwnersFirstBatch).
-func (q *producerPartition) firstOf() BatchID {
-	if q.flight.head != NoBatch {
-		return q.flight.head
+func (q *producerPartition) oldestBatch() BatchID {
+	if q.unacked.head != NoBatch {
+		return q.unacked.head
 	}
 	return q.queue.head
 }
 
-// failAllKgo fails every batch of a partition, so that its sequences stay
-// without a gap (recBuf.failAllRecords).
+// failAllKgo fails every batch of a partition, so that its sequence numbers have no gap
+// (recBuf.failAllRecords).
 func (a *accumulator) failAllKgo(now sim.Time, part int32, outcome Outcome, code ProduceError, out []Effect) []Effect {
 	q := &a.partitions[part]
-	for id := q.flight.head; id != NoBatch; id = q.flight.head {
-		a.unlink(&q.flight, flightLinks, id)
-		out = a.end(id, outcome, code, -1, out)
+	for id := q.unacked.head; id != NoBatch; id = q.unacked.head {
+		a.unlink(&q.unacked, unackedLinks, id)
+		out = a.completeBatch(id, outcome, code, -1, out)
 	}
 	for id := q.queue.head; id != NoBatch; id = q.queue.head {
 		a.dequeue(q, id)
-		out = a.end(id, outcome, code, -1, out)
+		out = a.completeBatch(id, outcome, code, -1, out)
 	}
-	q.next = q.firstUnanswered
-	a.refresh(now, part)
+	q.nextSequence = q.firstUnackedSequence
+	a.updateReadiness(now, part)
 	return out
 }
 
-// rewind queues everything that is in flight again (resetBatchDrainIdx).
-func (a *accumulator) rewind(now sim.Time, part int32) {
+// requeueInFlight moves all of a partition's batches in flight back to the head of its queue
+// (resetBatchDrainIdx).
+func (a *accumulator) requeueInFlight(now sim.Time, part int32) {
 	q := &a.partitions[part]
-	for id := q.flight.tail; id != NoBatch; id = q.flight.tail {
-		a.unlink(&q.flight, flightLinks, id)
+	for id := q.unacked.tail; id != NoBatch; id = q.unacked.tail {
+		a.unlink(&q.unacked, unackedLinks, id)
 		a.enqueue(q, NoBatch, id)
 	}
-	q.next = q.firstUnanswered
-	a.refresh(now, part)
+	q.nextSequence = q.firstUnackedSequence
+	a.updateReadiness(now, part)
 }
 
-// clearFailing lets a partition send again; a single batch lingers anew
+// clearFailing allows a partition to send again. If it has only one batch, that batch lingers again
 // (recBuf.clearFailing, maybeTriggerDrain).
 func (a *accumulator) clearFailing(now sim.Time, part int32) {
 	q := &a.partitions[part]
-	if q.failing && q.queued == 1 && a.config.Linger > 0 && !a.exhausted {
-		a.linger(now, q.queue.head)
+	if q.awaitingMetadata && q.queuedBatches == 1 && a.config.Linger > 0 && !a.exhausted {
+		a.startLinger(now, q.queue.head)
 	}
-	q.failing = false
-	a.refresh(now, part)
+	q.awaitingMetadata = false
+	a.updateReadiness(now, part)
 }
 
-// landed ends a request's hold on its batches (recBatch.decInflight).
-func (a *accumulator) landed(now sim.Time, first BatchID) {
+// clearInFlight marks the batches of a finished request as no longer in flight
+// (recBatch.decInflight).
+func (a *accumulator) clearInFlight(now sim.Time, first BatchID) {
 	for id := first; id != NoBatch; id = a.batches[id].Next {
 		b := &a.batches[id]
 		q := &a.partitions[b.Partition]
 		b.flags &^= batchInFlight
 		q.inFlight--
 		if q.inFlight == 0 {
-			q.flightOn = kafka.NoBroker
+			q.inFlightBroker = kafka.NoBroker
 		}
-		a.refresh(now, b.Partition)
-		a.retire(id)
+		a.updateReadiness(now, b.Partition)
+		a.releaseBatch(id)
 	}
 }
 
-// answeredKgo is sink.handleReqResp and handleRetryBatches.
-func (p *Producer) answeredKgo(now sim.Time, broker kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
+// handleResponseKgo handles a produce response as kgo does (sink.handleReqResp,
+// handleRetryBatches).
+func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
 	b := &p.connections.brokers[broker]
 	b.failures = 0
-	b.pause, b.stale, b.asks = false, false, false
-	if !b.answered {
-		b.answered = true
+	b.needsBackoff, b.gotStaleLeaderHint, b.needsMetadata = false, false, false
+	if !b.hasResponded {
+		b.hasResponded = true
 		if p.config.Idempotence {
-			b.limit = min(p.config.MaxInFlight, kgoMaxInFlight)
+			b.maxInFlight = min(p.config.MaxInFlight, kgoMaxInFlight)
 		}
 	}
 	i := 0
 	for id := first; id != NoBatch; id = p.acc.batches[id].Next {
 		p.acc.batches[id].attempts++
-		out = p.completeKgo(now, broker, id, results[i], out)
+		out = p.handleBatchResultKgo(now, broker, id, results[i], out)
 		i++
 	}
-	p.acc.landed(now, first)
-	if (b.pause || b.stale && !b.asks) && b.notBefore <= now {
+	p.acc.clearInFlight(now, first)
+	if (b.needsBackoff || b.gotStaleLeaderHint && !b.needsMetadata) && b.notBefore <= now {
 		p.backOffKgo(now, broker)
 	}
 	return out
 }
 
-// completeKgo is sink.handleReqRespBatch for one batch.
-func (p *Producer) completeKgo(now sim.Time, broker kafka.BrokerID, id BatchID, r BatchResult, out []Effect) []Effect {
+// handleBatchResultKgo completes, retries or fails one batch according to its result
+// (sink.handleReqRespBatch).
+func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id BatchID, r BatchResult, out []Effect) []Effect {
 	b := &p.acc.batches[id]
 	part := b.Partition
 	q := &p.acc.partitions[part]
-	if b.state == batchEnded || q.firstOf() != id {
-		return out // no longer part of the sequence
+	if b.state == batchCompleted || q.oldestBatch() != id {
+		return out // the batch was already failed or requeued
 	}
-	b.flags &^= batchUnanswered
+	b.flags &^= batchAwaitingResponse
 	if r.Error == ProduceTimedOut || r.Error == ProduceNotEnoughReplicasAfterAppend {
-		b.flags |= batchUnsure
+		b.flags |= batchMaybeAppended
 	}
-	q.proven = false
-	retry := r.Error.Retriable() && (int64(b.attempts) <= p.config.Retries || b.flags&batchUnsure != 0)
+	q.lastSendSucceeded = false
+	retry := r.Error.IsRetriable() && (int64(b.attempts) <= p.config.Retries || b.flags&batchMaybeAppended != 0)
 	if r.Error == ProduceOutOfOrderSequence || r.Error == ProduceUnknownProducer || r.Error == ProduceInvalidProducerEpoch {
-		// Data was lost; OnDataLoss is told and a new epoch begins everywhere, once
-		// for all batches of the old one (failProducerID). A fenced transactional producer fails the batch.
+		// Data was lost. kgo calls OnDataLoss and starts a new epoch on all partitions, once for
+		// all batches of the old epoch (failProducerID). A fenced transactional producer fails the
+		// batch.
 		retry = !p.config.Transactional || r.Error != ProduceInvalidProducerEpoch
 		if b.Epoch == p.sequences.epoch {
 			p.sequences.epoch++
 			for i := range p.acc.partitions {
-				p.acc.partitions[i].restart = true
+				p.acc.partitions[i].needsSequenceReset = true
 			}
 		}
 	}
@@ -192,131 +197,135 @@ func (p *Producer) completeKgo(now sim.Time, broker kafka.BrokerID, id BatchID, 
 	case retry:
 		return p.retryKgo(now, broker, part, r, out)
 	case r.Error == ProduceOK || r.Error == ProduceDuplicateSequence:
-		q.proven = q.leader == broker
-		q.firstUnanswered = replication.AddSequence(q.firstUnanswered, b.Count)
-		p.acc.unlink(&q.flight, flightLinks, id)
-		return p.acc.end(id, OutcomeAcked, r.Error, r.Offset, out)
-	case r.Error.Retriable():
+		q.lastSendSucceeded = q.leader == broker
+		q.firstUnackedSequence = replication.AddSequence(q.firstUnackedSequence, b.Count)
+		p.acc.unlink(&q.unacked, unackedLinks, id)
+		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
+	case r.Error.IsRetriable():
 		return p.acc.failAllKgo(now, part, OutcomeRetriesExhausted, r.Error, out)
 	default:
 		return p.acc.failAllKgo(now, part, OutcomeFatal, r.Error, out)
 	}
 }
 
-// retryKgo is handleRetryBatches for a batch that was answered. It goes to the leader
-// that the answer names at once (KIP-951), if the hint is newer than what the client
-// knows (topics_and_partitions.go maybeAddProducePartition). One that is not says that
-// the broker is behind: the batch is sent there again after a back-off of all that goes
-// to the broker, unless another batch of the request asks for metadata. So is, in any
-// case, what timed out or had too few replicas after the append: the leader is still the
-// leader. Everything else waits for metadata.
+// retryKgo schedules the retry of a batch that got a retriable error (handleRetryBatches). There
+// are four cases:
+//   - With a leader hint newer than the client's metadata, the batch goes to that leader
+//     immediately (KIP-951; topics_and_partitions.go maybeAddProducePartition).
+//   - A hint that is not newer means that the broker is behind. The batch is resent to it after a
+//     backoff that applies to the whole broker, unless another batch of the request triggers a
+//     metadata refresh.
+//   - After a timeout or NOT_ENOUGH_REPLICAS_AFTER_APPEND the leader is unchanged, so the batch is
+//     always resent to it after a backoff.
+//   - After any other error the batch waits for new metadata.
 func (p *Producer) retryKgo(now sim.Time, broker kafka.BrokerID, part int32, r BatchResult, out []Effect) []Effect {
 	q := &p.acc.partitions[part]
-	first := q.firstOf()
+	first := q.oldestBatch()
 	appended := r.Error == ProduceTimedOut || r.Error == ProduceNotEnoughReplicasAfterAppend
 	if appended {
-		p.connections.brokers[broker].pause = true
+		p.connections.brokers[broker].needsBackoff = true
 	}
-	if q.leader != broker { // it has moved meanwhile
-		p.acc.rewind(now, part)
+	if q.leader != broker { // the leader changed while the request was in flight
+		p.acc.requeueInFlight(now, part)
 		return out
 	}
-	if outcome := p.acc.giveUpKgo(now, first); outcome != 0 {
+	if outcome := p.acc.failureOutcomeKgo(now, first); outcome != 0 {
 		return p.acc.failAllKgo(now, part, outcome, r.Error, out)
 	}
-	p.acc.rewind(now, part)
+	p.acc.requeueInFlight(now, part)
 	hint := r.Error == ProduceNotLeader && r.Leader != kafka.NoBroker
 	switch {
-	case hint && r.Epoch > q.epoch:
-		q.failing = true
-		q.epoch = r.Epoch
+	case hint && r.Epoch > q.leaderEpoch:
+		q.awaitingMetadata = true
+		q.leaderEpoch = r.Epoch
 		p.acc.setLeader(part, r.Leader)
 		p.acc.clearFailing(now, part)
 		return out
 	case hint:
-		p.connections.brokers[broker].stale = true
+		p.connections.brokers[broker].gotStaleLeaderHint = true
 		return out
 	case appended:
 		return out
 	}
-	q.failing = true
-	p.connections.brokers[broker].asks = true
-	p.metadata.wanted = true
-	p.acc.refresh(now, part)
+	q.awaitingMetadata = true
+	p.connections.brokers[broker].needsMetadata = true
+	p.metadata.needsUpdate = true
+	p.acc.updateReadiness(now, part)
 	return out
 }
 
-// brokenKgo is handleReqClientErr for a request whose connection was lost: it
-// is sent again after a back-off of the broker, with a look at the metadata.
-func (p *Producer) brokenKgo(now sim.Time, broker kafka.BrokerID, first BatchID, out []Effect) []Effect {
+// handleLostRequestKgo handles a request whose connection was lost (handleReqClientErr). Its
+// batches are resent after a broker backoff, which may also refresh the metadata.
+func (p *Producer) handleLostRequestKgo(now sim.Time, broker kafka.BrokerID, first BatchID, out []Effect) []Effect {
 	backOff := false
 	for id := first; id != NoBatch; id = p.acc.batches[id].Next {
 		b := &p.acc.batches[id]
 		part := b.Partition
 		q := &p.acc.partitions[part]
 		b.attempts++
-		if b.state == batchEnded || q.firstOf() != id {
+		if b.state == batchCompleted || q.oldestBatch() != id {
 			backOff = true
 			continue
 		}
 		if q.leader != broker {
-			p.acc.rewind(now, part)
+			p.acc.requeueInFlight(now, part)
 			continue
 		}
-		if outcome := p.acc.giveUpKgo(now, id); outcome != 0 && !p.config.Idempotence {
+		if outcome := p.acc.failureOutcomeKgo(now, id); outcome != 0 && !p.config.Idempotence {
 			out = p.acc.failAllKgo(now, part, outcome, ProduceNetworkError, out)
 			continue
 		}
-		p.acc.rewind(now, part)
+		p.acc.requeueInFlight(now, part)
 		backOff = true
 	}
-	p.acc.landed(now, first)
+	p.acc.clearInFlight(now, first)
 	if backOff && p.connections.brokers[broker].notBefore <= now {
 		p.backOffKgo(now, broker)
 	}
 	return out
 }
 
-// backOffKgo is sink.maybeBackoff: nothing is sent to the broker for a while,
-// and if metadata is not young, it is asked for.
+// backOffKgo pauses sending to a broker and requests metadata unless it is recent
+// (sink.maybeBackoff).
 func (p *Producer) backOffKgo(now sim.Time, id kafka.BrokerID) {
 	b := &p.connections.brokers[id]
-	b.notBefore = now.Add(p.jitter(p.config.RetryBackoff, p.config.RetryBackoffMax, b.failures))
+	b.notBefore = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.failures))
 	b.failures++
-	p.metadata.wantUnlessYoung(now, p.config.MetadataMinAge)
+	p.metadata.requestUpdateUnlessRecent(now, p.config.MetadataMinAge)
 }
 
-// refusedKgo fails the request for which a connection was refused: its
-// partitions wait for metadata. kgo builds the request before it dials, here
-// its batches go on filling while it dials.
-func (p *Producer) refusedKgo(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
+// handleConnectionRefusedKgo fails the request whose connection was refused, so its partitions wait
+// for metadata. kgo builds the request before it dials, whereas the model lets the batches keep
+// filling during the dial.
+func (p *Producer) handleConnectionRefusedKgo(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	led := p.acc.ledBy(id)
-	for part := p.acc.active.next(led, 0); part >= 0; part = p.acc.active.next(led, part+1) {
+	for part := p.acc.nonEmpty.next(led, 0); part >= 0; part = p.acc.nonEmpty.next(led, part+1) {
 		q := &p.acc.partitions[part]
-		if q.failing {
+		if q.awaitingMetadata {
 			continue
 		}
-		first := q.firstOf()
+		first := q.oldestBatch()
 		p.acc.batches[first].attempts++
-		if outcome := p.acc.giveUpKgo(now, first); outcome != 0 && !p.config.Idempotence {
+		if outcome := p.acc.failureOutcomeKgo(now, first); outcome != 0 && !p.config.Idempotence {
 			out = p.acc.failAllKgo(now, part, outcome, ProduceNetworkError, out)
 			continue
 		}
-		q.failing = true
-		p.metadata.wanted = true
-		p.acc.refresh(now, part)
+		q.awaitingMetadata = true
+		p.metadata.needsUpdate = true
+		p.acc.updateReadiness(now, part)
 	}
 	return out
 }
 
-// loadFailedKgo is recBuf.bumpRepeatedLoadErr for a leaderless partition.
-func (a *accumulator) loadFailedKgo(now sim.Time, part int32, out []Effect) []Effect {
-	first := a.partitions[part].firstOf()
+// handleLoadErrorKgo counts a failed attempt for a leaderless partition's oldest batch, and fails
+// the partition's batches if a limit is reached (recBuf.bumpRepeatedLoadErr).
+func (a *accumulator) handleLoadErrorKgo(now sim.Time, part int32, out []Effect) []Effect {
+	first := a.partitions[part].oldestBatch()
 	if first == NoBatch {
 		return out
 	}
 	a.batches[first].attempts++
-	if outcome := a.giveUpKgo(now, first); outcome != 0 {
+	if outcome := a.failureOutcomeKgo(now, first); outcome != 0 {
 		return a.failAllKgo(now, part, outcome, ProduceLeaderNotAvailable, out)
 	}
 	return out

@@ -8,77 +8,78 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// kgoMetadataSpacing is the least time between kgo's metadata requests, even
-// urgent ones (metadata.go updateMetadataLoop).
-const kgoMetadataSpacing = 10 * time.Millisecond
+// kgoMinMetadataInterval is the minimum time between kgo's metadata requests, even urgent ones
+// (metadata.go updateMetadataLoop).
+const kgoMinMetadataInterval = 10 * time.Millisecond
 
-// A producerMetadata is when metadata was asked for and may be asked for again.
+// producerMetadata tracks when metadata was last requested and when it may be requested again.
 type producerMetadata struct {
-	known       bool           // some answer has come
-	wanted      bool           // an update is asked for
-	asked       bool           // a request is under way
-	failures    int32          // requests in a row that failed
-	unchanged   int32          // Java: answers in a row without a newer leader epoch
-	refreshed   sim.Time       // last answer or failure
-	succeeded   sim.Time       // last answer
-	allowedFrom sim.Time       // no request before
-	older       time.Duration  // than it is the first answer counts
-	node        kafka.BrokerID // Java: who has the request; NoBroker: a bootstrap server
-	connects    bool           // Java: a request waits until a connection opens or fails
+	received           bool           // at least one response has arrived
+	needsUpdate        bool           // an update is needed
+	inFlight           bool           // a metadata request is in flight
+	failures           int32          // consecutive failed requests
+	unchangedResponses int32          // Java: consecutive responses without a newer leader epoch
+	lastRefreshAt      sim.Time       // time of the last response or failure
+	lastSuccessAt      sim.Time       // time of the last response
+	backoffUntil       sim.Time       // earliest time for the next request
+	initialAge         time.Duration  // age that the first response is assumed to have
+	node               kafka.BrokerID // Java: broker that has the request; NoBroker for a bootstrap server
+	awaitingConnection bool           // Java: the request is waiting for a connection attempt to finish
 }
 
-// due is when the next metadata request is to be sent, or Never while
-// one is under way (Metadata.timeToNextUpdate; kgo updateMetadataLoop).
-func (m *producerMetadata) due(now sim.Time, maxAge time.Duration) sim.Time {
+// nextUpdateAt returns when the next metadata request is due, or Never while one is in flight
+// (Metadata.timeToNextUpdate; kgo updateMetadataLoop).
+func (m *producerMetadata) nextUpdateAt(now sim.Time, maxAge time.Duration) sim.Time {
 	switch {
-	case m.asked:
+	case m.inFlight:
 		return sim.Never
-	case m.wanted:
-		return max(now, m.allowedFrom)
-	case !m.known:
+	case m.needsUpdate:
+		return max(now, m.backoffUntil)
+	case !m.received:
 		return sim.Never
 	}
-	return max(now, m.allowedFrom, m.succeeded.Add(maxAge))
+	return max(now, m.backoffUntil, m.lastSuccessAt.Add(maxAge))
 }
 
-// refreshMetadata asks for metadata when it is due.
-// A Java client wants it as long as a partition with records has no leader
-// (Sender.sendProducerData); kgo when an answer had a leaderless partition.
+// refreshMetadata requests metadata if an update is due. A Java client needs one as long as a
+// partition with records has no leader (Sender.sendProducerData), and kgo after a response with a
+// leaderless partition.
 func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
-	m.connects = false
-	if p.client == scenario.Java && m.known && !m.wanted && p.acc.active.meets(p.acc.leaderless) {
-		m.wanted = true
+	m.awaitingConnection = false
+	if p.client == scenario.Java && m.received && !m.needsUpdate && p.acc.nonEmpty.intersects(p.acc.leaderless) {
+		m.needsUpdate = true
 	}
-	if p.metadata.due(now, p.config.MetadataMaxAge) > now {
+	if p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) > now {
 		return out
 	}
 	node := kafka.NoBroker
-	if p.client == scenario.Java && m.known {
-		if node, out = p.metadataNode(now, out); m.connects {
+	if p.client == scenario.Java && m.received {
+		if node, out = p.chooseMetadataNode(now, out); m.awaitingConnection {
 			return out
 		}
 	}
-	m.asked, m.node = true, node
+	m.inFlight, m.node = true, node
 	if p.client == scenario.FranzGo {
-		m.wanted = false // what is asked for meanwhile is another update
+		m.needsUpdate = false // a trigger during this request causes another update
 	}
 	return append(out, Effect{Kind: RequestMetadata, Broker: node})
 }
 
-// metadataNode is the broker that a Java client asks. If it is connected to none, it
-// connects to one first, and to no other meanwhile; if it has just failed at all of them,
-// it turns to its bootstrap servers (DefaultMetadataUpdater.maybeUpdate, rebootstrap).
-func (p *Producer) metadataNode(now sim.Time, out []Effect) (kafka.BrokerID, []Effect) {
+// chooseMetadataNode returns the broker from which a Java client requests metadata. Without an open
+// connection, the client first connects to one broker and tries no other meanwhile. If all brokers
+// have just failed, it returns NoBroker to fall back to the bootstrap servers
+// (DefaultMetadataUpdater.maybeUpdate, rebootstrap).
+func (p *Producer) chooseMetadataNode(now sim.Time, out []Effect) (kafka.BrokerID, []Effect) {
 	n := len(p.connections.brokers) - 1
 	at := kafka.LeastLoadedNode(n, p.rng.IntN(n), func(i int) kafka.NodeView {
 		b := &p.connections.brokers[i+1]
-		if b.unnamed {
-			return kafka.NodeView{Barred: true}
+		if b.missingFromMetadata {
+			return kafka.NodeView{Unavailable: true}
 		}
 		return kafka.NodeView{
-			Ready: b.state == connectionOpen && b.inFlight < b.limit, Connecting: b.state == connectionPending,
-			InFlight: b.inFlight, Tried: b.tried, Barred: b.state == connectionOpen || now < b.notBefore,
+			Ready: b.state == connectionOpen && b.inFlight < b.maxInFlight, Connecting: b.state == connectionPending,
+			InFlight: b.inFlight, LastAttempt: b.lastAttemptAt, Unavailable: b.state == connectionOpen || now < b.notBefore,
 		}
 	})
 	if at < 0 {
@@ -86,123 +87,129 @@ func (p *Producer) metadataNode(now sim.Time, out []Effect) (kafka.BrokerID, []E
 	}
 	id := kafka.BrokerID(at + 1)
 	state := p.connections.brokers[id].state
-	p.metadata.connects = state != connectionOpen
+	p.metadata.awaitingConnection = state != connectionOpen
 	if state == connectionNone {
 		out = p.connect(now, id, out)
 	}
 	return id, out
 }
 
-// Names says whether the metadata that OnMetadata is about to take names a broker.
-func (p *Producer) Names(id kafka.BrokerID, named bool) { p.connections.brokers[id].unnamed = !named }
+// SetBrokerInMetadata records whether a broker is listed in the metadata that is about to be passed
+// to OnMetadata.
+func (p *Producer) SetBrokerInMetadata(id kafka.BrokerID, listed bool) {
+	p.connections.brokers[id].missingFromMetadata = !listed
+}
 
-// OnMetadataFailed says that the metadata request came to nothing: no broker
-// could be reached, or it did not answer in time. A Java client then closes the connection
-// that it went out on, as for any request.
+// OnMetadataFailed notifies the producer that the metadata request failed, because no broker was
+// reachable or the request timed out. A Java client then closes the connection that carried the
+// request, as for any other request.
 func (p *Producer) OnMetadataFailed(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
-	if p.dead || !m.asked {
+	if p.crashed || !m.inFlight {
 		return out
 	}
-	p.acc.sweep()
+	p.acc.freeRetiredBatches()
 	if m.node == kafka.NoBroker {
-		p.metadataFailed(now)
+		p.recordMetadataFailure(now)
 	} else {
 		out = append(out, Effect{Kind: DisconnectFrom, Broker: m.node})
 		out = p.dropConnection(now, m.node, ProduceTimedOut, out)
 	}
-	return p.settle(now, out)
+	return p.advance(now, out)
 }
 
-// metadataFailed is Metadata.failedUpdate.
-func (p *Producer) metadataFailed(now sim.Time) {
+// recordMetadataFailure records a failed metadata request and starts the backoff
+// (Metadata.failedUpdate).
+func (p *Producer) recordMetadataFailure(now sim.Time) {
 	m := &p.metadata
-	m.asked, m.wanted = false, true
-	m.refreshed = now
+	m.inFlight, m.needsUpdate = false, true
+	m.lastRefreshAt = now
 	m.failures++
-	m.unchanged = 0
-	backOff := p.jitter(p.config.RetryBackoff, p.config.RetryBackoffMax, m.failures-1)
+	m.unchangedResponses = 0
+	backOff := p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, m.failures-1)
 	if p.client == scenario.FranzGo {
-		backOff = max(backOff, p.config.MetadataMinAge, kgoMetadataSpacing)
+		backOff = max(backOff, p.config.MetadataMinAge, kgoMinMetadataInterval)
 	}
-	m.allowedFrom = now.Add(backOff)
+	m.backoffUntil = now.Add(backOff)
 }
 
-// OnMetadata takes the answer to RequestMetadata: view has one entry for each
-// partition that there is by now, and is only read during the call.
-func (p *Producer) OnMetadata(now sim.Time, view []PartitionView, out []Effect) []Effect {
+// OnMetadata delivers the response to RequestMetadata. view has one entry for each partition that
+// currently exists, and is not retained after the call.
+func (p *Producer) OnMetadata(now sim.Time, view []PartitionMetadata, out []Effect) []Effect {
 	m := &p.metadata
-	if p.dead {
+	if p.crashed {
 		return out
 	}
-	if len(view) < p.known || len(view) > len(p.acc.partitions) {
+	if len(view) < p.knownPartitions || len(view) > len(p.acc.partitions) {
 		panic("kafka: a metadata view has a number of partitions that the topic never has")
 	}
-	p.acc.sweep()
-	m.known, m.asked, m.failures = true, false, 0
-	m.refreshed, m.succeeded = now, now.Add(-m.older)
-	m.older = 0
-	p.known = len(view)
+	p.acc.freeRetiredBatches()
+	m.received, m.inFlight, m.failures = true, false, 0
+	m.lastRefreshAt, m.lastSuccessAt = now, now.Add(-m.initialAge)
+	m.initialAge = 0
+	p.knownPartitions = len(view)
 	if p.client == scenario.FranzGo {
-		m.allowedFrom = now.Add(max(p.config.MetadataMinAge, kgoMetadataSpacing))
-		out = p.learnKgo(now, view, out)
+		m.backoffUntil = now.Add(max(p.config.MetadataMinAge, kgoMinMetadataInterval))
+		out = p.applyMetadataKgo(now, view, out)
 	} else {
-		m.wanted = false
-		p.learnJava(now, view)
+		m.needsUpdate = false
+		p.applyMetadataJava(now, view)
 	}
-	return p.settle(now, out)
+	return p.advance(now, out)
 }
 
-// learnJava is Metadata.update. The next request waits for retry.backoff.ms,
-// and longer each time that nothing was new (KIP-580's equivalent responses).
-func (p *Producer) learnJava(now sim.Time, view []PartitionView) {
+// applyMetadataJava applies a metadata response as the Java client does (Metadata.update). The next
+// request waits for retry.backoff.ms, and longer after each response with nothing new (the
+// equivalent responses of KIP-580).
+func (p *Producer) applyMetadataJava(now sim.Time, view []PartitionMetadata) {
 	m := &p.metadata
-	m.unchanged++
+	m.unchangedResponses++
 	for i := range view {
 		part, v := int32(i), &view[i]
 		q := &p.acc.partitions[part]
-		if v.Epoch < q.epoch {
-			continue // from a broker that is behind
+		if v.Epoch < q.leaderEpoch {
+			continue // stale metadata from a lagging broker
 		}
-		if v.Epoch > q.epoch {
-			m.unchanged = 0
+		if v.Epoch > q.leaderEpoch {
+			m.unchangedResponses = 0
 		}
-		q.epoch, q.inSync = v.Epoch, v.InSync
+		q.leaderEpoch, q.inSync = v.Epoch, v.InSync
 		p.acc.setLeader(part, v.Leader)
-		p.acc.refresh(now, part)
+		p.acc.updateReadiness(now, part)
 	}
-	m.allowedFrom = now.Add(p.jitter(p.config.RetryBackoff, p.config.RetryBackoffMax, max(0, m.unchanged-1)))
+	m.backoffUntil = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, max(0, m.unchangedResponses-1)))
 }
 
-// learnKgo is mergeTopicPartitions: a leaderless partition keeps its old leader
-// and stays as it was, all others may be sent to again.
-func (p *Producer) learnKgo(now sim.Time, view []PartitionView, out []Effect) []Effect {
+// applyMetadataKgo applies a metadata response as kgo does (mergeTopicPartitions). A leaderless
+// partition keeps its old leader and state, and all other partitions may send again.
+func (p *Producer) applyMetadataKgo(now sim.Time, view []PartitionMetadata, out []Effect) []Effect {
 	for i := range view {
 		part, v := int32(i), &view[i]
 		q := &p.acc.partitions[part]
-		if v.Leader == kafka.NoBroker || v.Epoch < q.epoch {
+		if v.Leader == kafka.NoBroker || v.Epoch < q.leaderEpoch {
 			if v.Leader == kafka.NoBroker {
 				q.loadError = true
 				q.inSync = v.InSync
-				out = p.acc.loadFailedKgo(now, part, out)
+				out = p.acc.handleLoadErrorKgo(now, part, out)
 			}
-			p.metadata.wanted = true
+			p.metadata.needsUpdate = true
 			continue
 		}
 		q.loadError, q.inSync = false, v.InSync
-		if v.Leader != q.leader || v.Epoch != q.epoch {
-			q.proven = false
+		if v.Leader != q.leader || v.Epoch != q.leaderEpoch {
+			q.lastSendSucceeded = false
 		}
-		q.epoch = v.Epoch
+		q.leaderEpoch = v.Epoch
 		p.acc.setLeader(part, v.Leader)
 		p.acc.clearFailing(now, part)
 	}
 	return out
 }
 
-// wantUnlessYoung is kgo's triggerUpdateMetadata(false).
-func (m *producerMetadata) wantUnlessYoung(now sim.Time, minAge time.Duration) {
-	if now >= m.succeeded.Add(minAge) {
-		m.wanted = true
+// requestUpdateUnlessRecent requests an update if the metadata is at least minAge old (kgo's
+// triggerUpdateMetadata(false)).
+func (m *producerMetadata) requestUpdateUnlessRecent(now sim.Time, minAge time.Duration) {
+	if now >= m.lastSuccessAt.Add(minAge) {
+		m.needsUpdate = true
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// partitioned is a producer with four partitions, all led, that have had
-// batches and have the given queues (in batches) and buffered records.
-func partitioned(t *testing.T, client scenario.Client, queues []int32) *Producer {
+// newProducerWithQueues returns a producer with one partition per entry of queues. Each partition
+// has a leader, has had a batch, and has the given number of queued batches and buffered records.
+func newProducerWithQueues(t *testing.T, client scenario.Client, queues []int32) *Producer {
 	t.Helper()
 	o := Options{
 		Client: client, Partitioner: scenario.DefaultPartitioner, Config: javaConfig(),
@@ -21,22 +21,23 @@ func partitioned(t *testing.T, client scenario.Client, queues []int32) *Producer
 		o.Config = kgoConfig()
 	}
 	p := New(o)
-	view := make([]PartitionView, len(queues))
+	view := make([]PartitionMetadata, len(queues))
 	for part := range view {
-		view[part] = PartitionView{Leader: 1}
+		view[part] = PartitionMetadata{Leader: 1}
 	}
 	p.Start(0, nil)
 	p.OnMetadata(0, view, nil)
 	for part, n := range queues {
-		p.acc.partitions[part].queued = n
-		p.acc.partitions[part].buffered = int64(n)
-		p.acc.partitions[part].seen = true
-		p.acc.seen++
+		p.acc.partitions[part].queuedBatches = n
+		p.acc.partitions[part].bufferedRecords = int64(n)
+		p.acc.partitions[part].hasHadBatch = true
+		p.acc.usedPartitions++
 	}
 	return p
 }
 
-// checkShares draws partitions and compares how often each one came.
+// checkShares calls pick repeatedly and checks that each partition is chosen with its expected
+// share.
 func checkShares(t *testing.T, pick func() int32, shares []float64) {
 	t.Helper()
 	const draws = 200_000
@@ -45,37 +46,37 @@ func checkShares(t *testing.T, pick func() int32, shares []float64) {
 		seen[pick()]++
 	}
 	for part, share := range shares {
-		// Four standard deviations of a binomial count.
+		// The tolerance is four standard deviations of a binomial count.
 		if math.Abs(seen[part]-share*draws) > 4*math.Sqrt(draws*share*(1-share)) {
 			t.Errorf("partition %d was picked %v times of %d, want a share of %.3f", part, seen[part], draws, share)
 		}
 	}
 }
 
-// The example is that of BuiltInPartitioner.updatePartitionLoadStats: queues of
-// 0, 3 and 1 give weights of 4, 1 and 3.
+// This test uses the example in BuiltInPartitioner.updatePartitionLoadStats: queue lengths of 0, 3
+// and 1 give weights of 4, 1 and 3.
 func TestJavaPicksByQueueLength(t *testing.T) {
 	t.Parallel()
-	p := partitioned(t, scenario.Java, []int32{0, 3, 1})
-	checkShares(t, func() int32 { return p.picker(0).pickJava() }, []float64{4. / 8, 1. / 8, 3. / 8})
+	p := newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
+	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{4. / 8, 1. / 8, 3. / 8})
 
-	p.acc.setLeader(0, kafka.NoBroker) // then 1 and 3 of queues 3 and 1
-	checkShares(t, func() int32 { return p.picker(0).pickJava() }, []float64{0, 1. / 4, 3. / 4})
+	p.acc.setLeader(0, kafka.NoBroker) // the remaining queue lengths 3 and 1 give weights 1 and 3
+	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{0, 1. / 4, 3. / 4})
 
-	p = partitioned(t, scenario.Java, []int32{0, 3, 1})
-	p.acc.seen = 2 // one has had no batch yet
-	checkShares(t, func() int32 { return p.picker(0).pickJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
+	p = newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
+	p.acc.usedPartitions = 2 // one partition has had no batch yet
+	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 
-	p.config.AdaptivePartitioner, p.acc.seen = false, 3
-	checkShares(t, func() int32 { return p.picker(0).pickJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
+	p.config.AdaptivePartitioner, p.acc.usedPartitions = false, 3
+	checkShares(t, func() int32 { return p.newPicker(0).pickJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 }
 
 func TestKgoPicksByInverseBacklog(t *testing.T) {
 	t.Parallel()
-	p := partitioned(t, scenario.FranzGo, []int32{0, 3, 1}) // weights 1, 1/4, 1/2
-	checkShares(t, func() int32 { return p.picker(0).pickKgo() }, []float64{4. / 7, 1. / 7, 2. / 7})
+	p := newProducerWithQueues(t, scenario.FranzGo, []int32{0, 3, 1}) // weights 1, 1/4, 1/2
+	checkShares(t, func() int32 { return p.newPicker(0).pickKgo() }, []float64{4. / 7, 1. / 7, 2. / 7})
 	p.acc.partitions[0].loadError = true
-	checkShares(t, func() int32 { return p.picker(0).pickKgo() }, []float64{0, 1. / 3, 2. / 3})
+	checkShares(t, func() int32 { return p.newPicker(0).pickKgo() }, []float64{0, 1. / 3, 2. / 3})
 }
 
 func TestIndexSet(t *testing.T) {
@@ -108,7 +109,7 @@ func TestIndexSet(t *testing.T) {
 		t.Errorf("before 130 comes %d once 64 is gone, want 63", got)
 	}
 	s.clear()
-	if s.previous(5) != -1 || s.meets(all) {
+	if s.previous(5) != -1 || s.intersects(all) {
 		t.Error("an empty set has members")
 	}
 }

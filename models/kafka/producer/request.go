@@ -13,18 +13,19 @@ const noRequest int32 = -1
 
 // A producerRequest is one produce request in flight.
 type producerRequest struct {
-	id         ProduceRequestID // its slot is in the low half
-	live       bool
-	broker     kafka.BrokerID
-	first      BatchID
-	count      int32
-	held       bool // kgo: it was made during a throttle
-	sent       sim.Time
-	deadline   sim.Time // the connection is given up
-	prev, next int32    // of the broker's requests, in order of sending
+	id                    ProduceRequestID // the low 32 bits are the request's slot
+	inFlight              bool
+	broker                kafka.BrokerID
+	firstBatch            BatchID
+	batchCount            int32
+	createdWhileThrottled bool // kgo: the request was created during a quota throttle
+	sentAt                sim.Time
+	deadline              sim.Time // when the request times out and its connection is closed
+	prev, next            int32    // links in the broker's request list, in send order
 }
 
-// openRequest notes a request that goes to a broker now. With acks=0 it is not in flight: no answer comes.
+// openRequest registers a request that is being sent to a broker. With acks=0 the request is not
+// tracked as in flight, because it gets no response.
 func (c *connections) openRequest(now sim.Time, id kafka.BrokerID, d *drainedBatches) ProduceRequestID {
 	slot := c.freeRequest
 	if slot != noRequest {
@@ -33,20 +34,20 @@ func (c *connections) openRequest(now sim.Time, id kafka.BrokerID, d *drainedBat
 		slot = int32(len(c.requests))
 		c.requests = append(c.requests, producerRequest{})
 	}
-	c.serial++
+	c.requestSerial++
 	r := &c.requests[slot]
 	*r = producerRequest{
-		id: ProduceRequestID(c.serial<<32 | int64(slot)), broker: id, first: d.first, count: d.count, sent: now,
+		id: ProduceRequestID(c.requestSerial<<32 | int64(slot)), broker: id, firstBatch: d.first, batchCount: d.count, sentAt: now,
 		prev: noRequest, next: c.freeRequest,
 	}
 	if c.config.Acks == scenario.AcksNone {
 		c.freeRequest = slot
 		return r.id
 	}
-	r.live = true
+	r.inFlight = true
 	b := &c.brokers[id]
-	r.held = now < b.throttled
-	r.deadline = max(now, b.throttled).Add(c.config.RequestTimeout).Add(c.config.RequestOverhead)
+	r.createdWhileThrottled = now < b.throttledUntil
+	r.deadline = max(now, b.throttledUntil).Add(c.config.RequestTimeout).Add(c.config.RequestOverhead)
 	r.prev, r.next = b.requestTail, noRequest
 	if b.requestTail == noRequest {
 		b.requestHead = slot
@@ -58,16 +59,16 @@ func (c *connections) openRequest(now sim.Time, id kafka.BrokerID, d *drainedBat
 	return r.id
 }
 
-// lookUp is the slot of a request in flight, or noRequest.
-func (c *connections) lookUp(id ProduceRequestID) int32 {
+// findRequest returns the slot of a request in flight, or noRequest.
+func (c *connections) findRequest(id ProduceRequestID) int32 {
 	slot := int64(id) & 0xffffffff
-	if id < 0 || slot >= int64(len(c.requests)) || !c.requests[slot].live || c.requests[slot].id != id {
+	if id < 0 || slot >= int64(len(c.requests)) || !c.requests[slot].inFlight || c.requests[slot].id != id {
 		return noRequest
 	}
 	return int32(slot)
 }
 
-// closeRequest takes a request out of flight and returns its first batch.
+// closeRequest removes a request from the in-flight list and returns its first batch.
 func (c *connections) closeRequest(now sim.Time, slot int32) BatchID {
 	r := &c.requests[slot]
 	b := &c.brokers[r.broker]
@@ -81,28 +82,28 @@ func (c *connections) closeRequest(now sim.Time, slot int32) BatchID {
 	} else {
 		c.requests[r.next].prev = r.prev
 		if r.prev == noRequest && c.client == scenario.FranzGo {
-			// kgo begins to read an answer, and to wait, when the one before has come.
-			// What it had written before a throttle began gets no more time for that.
-			next, begins := &c.requests[r.next], now
-			if next.held {
-				begins = max(now, b.throttled)
+			// kgo starts the read timeout of a response when the previous response has arrived. A
+			// request written before a throttle began gets no extra time.
+			next, timeoutStart := &c.requests[r.next], now
+			if next.createdWhileThrottled {
+				timeoutStart = max(now, b.throttledUntil)
 			}
-			next.deadline = begins.Add(c.config.RequestTimeout).Add(c.config.RequestOverhead)
+			next.deadline = timeoutStart.Add(c.config.RequestTimeout).Add(c.config.RequestOverhead)
 		}
 	}
 	b.inFlight--
-	r.live = false
+	r.inFlight = false
 	r.next = c.freeRequest
 	c.freeRequest = slot
-	return r.first
+	return r.firstBatch
 }
 
-// silentFor is how long the oldest request in flight to a broker has been
-// without an answer; 0 without one.
-func (c *connections) silentFor(now sim.Time, b kafka.BrokerID) time.Duration {
+// oldestRequestAge returns how long the oldest request to broker b has been in flight, or 0 if
+// there is none.
+func (c *connections) oldestRequestAge(now sim.Time, b kafka.BrokerID) time.Duration {
 	head := c.brokers[b].requestHead
 	if head == noRequest {
 		return 0
 	}
-	return now.Sub(c.requests[head].sent)
+	return now.Sub(c.requests[head].sentAt)
 }

@@ -16,26 +16,26 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// TestProducerScripts runs testdata/producer and testdata/partitioner. Each file is a story of one
-// client; `go test -run TestProducerScripts -args -rewrite` records what it
-// does now. Commands (every one but new takes at=TIME, and lets what is due
-// until then happen first):
+// TestProducerScripts runs the scripts in testdata/producer and testdata/partitioner, each of which
+// drives one client. `go test -run TestProducerScripts -args -rewrite` updates the expected output.
+// Every command except new accepts at=TIME, and first processes everything that is due by then. The
+// commands are:
 //
-//	new client=java|kgo [partitions=2] [brokers=2] [partitioner=..] [SETTING=VALUE ..]
-//	    a client that has started, has metadata (partition p led by broker
-//	    1 + p mod brokers) and an open connection to each broker; with cold, none of that
-//	records n=1 [partition=P] [size=BYTES]   an application sends
-//	answer request=N [ERROR ..]              a broker answers, an error (or ok) a batch;
-//	                                         not_leader:B names broker B as leader, in a
-//	                                         new epoch if the client knows another one
-//	lose broker=B                            the connection is reset
-//	open broker=B | refuse broker=B | hang broker=B   how connecting ends
-//	metadata [leaders=(B,..)] [lagging=(P,..)]  an answer; leader 0 is none; a changed
-//	                                         leader has a new epoch
-//	metadata-fails
-//	wait                                     only time passes
-//	crash | restart
-//	buffer                                   what is in the buffer
+//	new client=java|kgo [partitions=2] [brokers=2] [partitioner=..] [cold] [SETTING=VALUE ..]
+//	records n=1 [partition=P] [size=BYTES]: send records
+//	answer request=N [ERROR ..]: respond with one error (or ok) per batch
+//	lose broker=B: reset the connection
+//	open broker=B, refuse broker=B, hang broker=B: finish a connection attempt
+//	metadata [leaders=(B,..)] [lagging=(P,..)]: deliver a metadata response
+//	metadata-fails: fail the metadata request
+//	wait: only advance time
+//	crash, restart
+//	buffer: print the buffer usage
+//
+// Unless cold is given, a new client has metadata (partition p is led by broker 1 + p mod brokers)
+// and an open connection to every broker. The error not_leader:B names broker B as the leader, in a
+// new epoch if the client knows a different leader. In a metadata response, leader 0 means no
+// leader, and a changed leader gets a new epoch.
 func TestProducerScripts(t *testing.T) {
 	for _, dir := range []string{"producer", "partitioner"} {
 		datadriven.Walk(t, "testdata/"+dir, func(t *testing.T, path string) {
@@ -54,18 +54,17 @@ func TestProducerScripts(t *testing.T) {
 	}
 }
 
-// A producerScript is a client under a script, and what it did since the last
-// command.
+// A producerScript holds the producer that a script drives, and its output since the last command.
 type producerScript struct {
-	p     *Producer
-	now   sim.Time
-	wake  sim.Time
-	view  []PartitionView
-	ids   int32
-	sizes []unit.Bytes // of the records, for those that a broker finds too large
-	next  []int32      // record behind each one in its batch
-	text  strings.Builder
-	quiet bool
+	p            *Producer
+	now          sim.Time
+	wakeAt       sim.Time
+	view         []PartitionMetadata
+	nextRecordID int32
+	sizes        []unit.Bytes // size of each record, needed to split a batch that is too large
+	nextInBatch  []int32      // for each record, the next record in its batch
+	output       strings.Builder
+	quiet        bool
 }
 
 func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
@@ -92,26 +91,26 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 		case "cold":
 			cold = true
 		case "partitions":
-			o.Partitions = kafkatest.Number(t, value)
+			o.Partitions = kafkatest.ParseInt(t, value)
 		case "brokers":
-			o.Brokers = kafkatest.Number(t, value)
+			o.Brokers = kafkatest.ParseInt(t, value)
 		case "partitioner":
 			o.Partitioner = map[string]scenario.Partitioner{
 				"default": scenario.DefaultPartitioner, "avoid_unavailable": scenario.AvoidUnavailable,
 				"avoid_under_replicated": scenario.AvoidUnderReplicated,
 			}[value]
 		default:
-			setProducer(t, &o.Config, a.Key, value)
+			applySetting(t, &o.Config, a.Key, value)
 		}
 	}
-	s := &producerScript{p: New(o), wake: sim.Never, view: make([]PartitionView, o.Partitions)}
+	s := &producerScript{p: New(o), wakeAt: sim.Never, view: make([]PartitionMetadata, o.Partitions)}
 	for part := range s.view {
-		s.view[part] = PartitionView{Leader: kafka.BrokerID(1 + part%o.Brokers), InSync: true}
+		s.view[part] = PartitionMetadata{Leader: kafka.BrokerID(1 + part%o.Brokers), InSync: true}
 	}
 	s.quiet = !cold
-	s.show(s.p.Start(0, nil))
+	s.printEffects(s.p.Start(0, nil))
 	if !cold {
-		s.show(s.p.OnMetadata(0, s.view, nil))
+		s.printEffects(s.p.OnMetadata(0, s.view, nil))
 		for b := 1; b <= o.Brokers; b++ {
 			s.p.connections.brokers[b].state = connectionOpen
 		}
@@ -120,8 +119,8 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 	return s
 }
 
-// setProducer gives a setting that the scripts use a value.
-func setProducer(t *testing.T, c *scenario.ProducerConfig, key, value string) {
+// applySetting sets the producer setting with the given script name.
+func applySetting(t *testing.T, c *scenario.ProducerConfig, key, value string) {
 	t.Helper()
 	switch key {
 	case "acks":
@@ -130,39 +129,39 @@ func setProducer(t *testing.T, c *scenario.ProducerConfig, key, value string) {
 	case "idempotence":
 		c.Idempotence = value == "on"
 	case "linger":
-		c.Linger = kafkatest.Duration(t, value)
+		c.Linger = kafkatest.ParseDuration(t, value)
 	case "batch":
-		c.BatchSize = unit.Bytes(kafkatest.Number(t, value))
+		c.BatchSize = unit.Bytes(kafkatest.ParseInt(t, value))
 	case "memory":
-		c.BufferMemory = int64(kafkatest.Number(t, value))
+		c.BufferMemory = int64(kafkatest.ParseInt(t, value))
 	case "max_records":
-		c.BufferRecords = int64(kafkatest.Number(t, value))
+		c.BufferRecords = int64(kafkatest.ParseInt(t, value))
 	case "max_block":
-		c.MaxBlock = kafkatest.Duration(t, value)
+		c.MaxBlock = kafkatest.ParseDuration(t, value)
 	case "delivery_timeout":
-		c.DeliveryTimeout = kafkatest.Duration(t, value)
+		c.DeliveryTimeout = kafkatest.ParseDuration(t, value)
 	case "request_timeout":
-		c.RequestTimeout = kafkatest.Duration(t, value)
+		c.RequestTimeout = kafkatest.ParseDuration(t, value)
 	case "retries":
-		c.Retries = int64(kafkatest.Number(t, value))
+		c.Retries = int64(kafkatest.ParseInt(t, value))
 	case "in_flight":
-		c.MaxInFlight = kafkatest.Number(t, value)
+		c.MaxInFlight = kafkatest.ParseInt(t, value)
 	case "max_request":
-		c.MaxRequestSize = unit.Bytes(kafkatest.Number(t, value))
+		c.MaxRequestSize = unit.Bytes(kafkatest.ParseInt(t, value))
 	case "compression":
-		c.CompressionRatio = float64(kafkatest.Number(t, value)) / 100 // per cent of the raw size
+		c.CompressionRatio = float64(kafkatest.ParseInt(t, value)) / 100 // percentage of the uncompressed size
 	case "min_age":
-		c.MetadataMinAge = kafkatest.Duration(t, value)
+		c.MetadataMinAge = kafkatest.ParseDuration(t, value)
 	case "max_age":
-		c.MetadataMaxAge = kafkatest.Duration(t, value)
+		c.MetadataMaxAge = kafkatest.ParseDuration(t, value)
 	case "availability_timeout":
-		c.AvailabilityTimeout = kafkatest.Duration(t, value)
+		c.AvailabilityTimeout = kafkatest.ParseDuration(t, value)
 	default:
 		t.Fatalf("unknown setting %q", key)
 	}
 }
 
-// run carries one command out.
+// run executes one script command.
 func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	if d.HasArg("at") {
@@ -174,42 +173,42 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 	switch d.Cmd {
 	case "wait":
 	case "records":
-		s.records(t, d)
+		s.sendRecords(t, d)
 	case "answer":
-		s.answer(t, d)
+		s.respond(t, d)
 	case "lose":
-		s.show(s.p.OnDisconnected(s.now, b, nil))
+		s.printEffects(s.p.OnDisconnected(s.now, b, nil))
 	case "open":
-		s.show(s.p.OnConnected(s.now, b, nil))
+		s.printEffects(s.p.OnConnected(s.now, b, nil))
 	case "refuse":
-		s.show(s.p.OnConnectFailed(s.now, b, ConnectionRefused, nil))
+		s.printEffects(s.p.OnConnectFailed(s.now, b, ConnectionRefused, nil))
 	case "hang":
-		s.show(s.p.OnConnectFailed(s.now, b, ConnectionTimedOut, nil))
+		s.printEffects(s.p.OnConnectFailed(s.now, b, ConnectionTimedOut, nil))
 	case "metadata":
-		s.metadata(t, d)
+		s.deliverMetadata(t, d)
 	case "metadata-fails":
-		s.show(s.p.OnMetadataFailed(s.now, nil))
+		s.printEffects(s.p.OnMetadataFailed(s.now, nil))
 	case "crash":
-		s.show(s.p.Crash(s.now, nil))
+		s.printEffects(s.p.Crash(s.now, nil))
 	case "restart":
-		s.show(s.p.Restart(s.now, s.p.sequences.id+1, nil))
+		s.printEffects(s.p.Restart(s.now, s.p.sequences.producerID+1, nil))
 	case "buffer":
 		records, memory := s.p.Buffered()
-		fmt.Fprintf(&s.text, "%d records in batches, %d bytes taken, %d waiting\n", records, memory, s.p.Waiting())
+		fmt.Fprintf(&s.output, "%d records in batches, %d bytes taken, %d waiting\n", records, memory, s.p.WaitingCount())
 	default:
 		t.Fatalf("unknown command %q", d.Cmd)
 	}
 }
 
 func (s *producerScript) advance(to sim.Time) {
-	for s.wake <= to {
-		s.now, s.wake = s.wake, sim.Never
-		s.show(s.p.OnWake(s.now, nil))
+	for s.wakeAt <= to {
+		s.now, s.wakeAt = s.wakeAt, sim.Never
+		s.printEffects(s.p.OnWake(s.now, nil))
 	}
 	s.now = to
 }
 
-func (s *producerScript) records(t *testing.T, d *datadriven.TestData) {
+func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	n, part, size := 1, int(AnyPartition), 1000
 	d.MaybeScanArgs(t, "n", &n)
@@ -222,39 +221,39 @@ func (s *producerScript) records(t *testing.T, d *datadriven.TestData) {
 	}
 	var runs []run
 	for range n {
-		placed, batch, previous, effects := s.p.Record(s.now, Record{ID: s.ids, Partition: int32(part), Size: unit.Bytes(size)}, nil)
-		s.sizes, s.next = append(s.sizes, unit.Bytes(size)), append(s.next, NoRecord)
+		placed, batch, previous, effects := s.p.Record(s.now, Record{ID: s.nextRecordID, Partition: int32(part), Size: unit.Bytes(size)}, nil)
+		s.sizes, s.nextInBatch = append(s.sizes, unit.Bytes(size)), append(s.nextInBatch, NoRecord)
 		if previous != NoRecord {
-			s.next[previous] = s.ids
+			s.nextInBatch[previous] = s.nextRecordID
 		}
 		what := "refused"
 		switch placed {
 		case RecordAppended:
 			what = fmt.Sprintf("in batch %d of partition %d", batch, s.p.Batch(batch).Partition)
-		case RecordWaits:
+		case RecordWaiting:
 			what = "waiting"
-		case RecordRefused:
+		case RecordRejected:
 		}
-		if last := len(runs) - 1; last >= 0 && runs[last].what == what && len(visible(runs[last].effects)) == 0 {
-			runs[last].last = s.ids
+		if last := len(runs) - 1; last >= 0 && runs[last].what == what && len(withoutWakeUps(runs[last].effects)) == 0 {
+			runs[last].last = s.nextRecordID
 			runs[last].effects = append(runs[last].effects, effects...)
 		} else {
-			runs = append(runs, run{what, s.ids, s.ids, effects})
+			runs = append(runs, run{what, s.nextRecordID, s.nextRecordID, effects})
 		}
-		s.ids++
+		s.nextRecordID++
 	}
 	for _, r := range runs {
 		name := fmt.Sprintf("record %d", r.first)
 		if r.last > r.first {
 			name = fmt.Sprintf("records %d-%d", r.first, r.last)
 		}
-		s.line("%s %s", name, r.what)
-		s.show(r.effects)
+		s.logf("%s %s", name, r.what)
+		s.printEffects(r.effects)
 	}
 }
 
-// visible leaves wake-ups out: the script lets time pass by them.
-func visible(effects []Effect) []Effect {
+// withoutWakeUps returns effects without the WakeAt effects, which the script handles silently.
+func withoutWakeUps(effects []Effect) []Effect {
 	var out []Effect
 	for _, e := range effects {
 		if e.Kind != WakeAt {
@@ -264,21 +263,21 @@ func visible(effects []Effect) []Effect {
 	return out
 }
 
-func (s *producerScript) answer(t *testing.T, d *datadriven.TestData) {
+func (s *producerScript) respond(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	serial := 0
 	d.ScanArgs(t, "request", &serial)
 	id := NoProduceRequest
 	for i := range s.p.connections.requests {
-		if r := &s.p.connections.requests[i]; r.live && int64(r.id)>>32 == int64(serial) {
+		if r := &s.p.connections.requests[i]; r.inFlight && int64(r.id)>>32 == int64(serial) {
 			id = r.id
 		}
 	}
 	if id == NoProduceRequest {
-		s.line("no request %d is in flight", serial)
+		s.logf("no request %d is in flight", serial)
 		return
 	}
-	results := make([]BatchResult, s.p.connections.requests[s.p.connections.lookUp(id)].count)
+	results := make([]BatchResult, s.p.connections.requests[s.p.connections.findRequest(id)].batchCount)
 	for i := range results {
 		results[i].Leader = kafka.NoBroker
 		results[i].Offset = 10
@@ -301,20 +300,20 @@ func (s *producerScript) answer(t *testing.T, d *datadriven.TestData) {
 		results[i] = BatchResult{Error: code, Offset: -1, Leader: kafka.NoBroker}
 		if code == ProduceMessageTooLarge {
 			b := s.p.Batch(s.batchOf(id, i))
-			for r := b.First; len(results[i].Records) < int(b.Count); r = s.next[r] {
+			for r := b.First; len(results[i].Records) < int(b.Count); r = s.nextInBatch[r] {
 				results[i].Records = append(results[i].Records, Record{ID: r, Size: s.sizes[r]})
 			}
 		}
 		if hinted {
 			q := &s.p.acc.partitions[s.p.Batch(s.batchOf(id, i)).Partition]
-			results[i].Leader, results[i].Epoch = kafka.BrokerID(kafkatest.Number(t, leader)), q.epoch
+			results[i].Leader, results[i].Epoch = kafka.BrokerID(kafkatest.ParseInt(t, leader)), q.leaderEpoch
 			if results[i].Leader != q.leader {
 				results[i].Epoch++
 			}
 		}
 		i++
 	}
-	s.show(s.p.OnProduceResponse(s.now, id, results, nil))
+	s.printEffects(s.p.OnProduceResponse(s.now, id, results, nil))
 }
 
 func (s *producerScript) batchOf(id ProduceRequestID, i int) BatchID {
@@ -325,7 +324,7 @@ func (s *producerScript) batchOf(id ProduceRequestID, i int) BatchID {
 	return b
 }
 
-func (s *producerScript) metadata(t *testing.T, d *datadriven.TestData) {
+func (s *producerScript) deliverMetadata(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	for part := range s.view {
 		s.view[part].InSync = true
@@ -334,25 +333,25 @@ func (s *producerScript) metadata(t *testing.T, d *datadriven.TestData) {
 		switch a.Key {
 		case "leaders":
 			for part, text := range a.Vals {
-				leader := kafka.BrokerID(kafkatest.Number(t, text))
+				leader := kafka.BrokerID(kafkatest.ParseInt(t, text))
 				if leader == 0 {
 					leader = kafka.NoBroker
 				}
 				if leader != s.view[part].Leader {
 					s.view[part].Leader = leader
-					s.view[part].Epoch = max(s.view[part].Epoch, s.p.acc.partitions[part].epoch) + 1
+					s.view[part].Epoch = max(s.view[part].Epoch, s.p.acc.partitions[part].leaderEpoch) + 1
 				}
 			}
 		case "lagging":
 			for _, text := range a.Vals {
-				s.view[kafkatest.Number(t, text)].InSync = false
+				s.view[kafkatest.ParseInt(t, text)].InSync = false
 			}
 		case "at":
 		default:
 			t.Fatalf("metadata knows no %q", a.Key)
 		}
 	}
-	s.show(s.p.OnMetadata(s.now, s.view, nil))
+	s.printEffects(s.p.OnMetadata(s.now, s.view, nil))
 }
 
 type errorName struct {
@@ -377,38 +376,38 @@ func errorNames() []errorName {
 	}
 }
 
-// show prints effects.
-func (s *producerScript) show(effects []Effect) {
+// printEffects prints the effects and records the requested wake-up time.
+func (s *producerScript) printEffects(effects []Effect) {
 	for _, e := range effects {
 		switch e.Kind {
 		case WakeAt:
-			s.wake = e.At
+			s.wakeAt = e.At
 		case SendProduce:
-			s.line("request %d to broker %d:%s", int64(e.Request)>>32, e.Broker, s.contents(e.Batch))
+			s.logf("request %d to broker %d:%s", int64(e.Request)>>32, e.Broker, s.formatBatches(e.Batch))
 		case RequestMetadata:
 			if e.Broker == kafka.NoBroker {
-				s.line("asks for metadata")
+				s.logf("asks for metadata")
 			} else {
-				s.line("asks broker %d for metadata", e.Broker)
+				s.logf("asks broker %d for metadata", e.Broker)
 			}
-		case BatchCut:
+		case SplitBatchCreated:
 			b := s.p.Batch(e.Batch)
-			s.line("records %d-%d in batch %d", b.First, b.Last, e.Batch)
+			s.logf("records %d-%d in batch %d", b.First, b.Last, e.Batch)
 		case BatchDone:
-			s.line("batch %d %s%s", e.Batch, outcomeName(e.Outcome), s.because(e))
+			s.logf("batch %d %s%s", e.Batch, outcomeName(e.Outcome), s.errorSuffix(e))
 		case RecordAdmitted:
-			s.line("record %d, which waited, in batch %d", e.Record, e.Batch)
+			s.logf("record %d, which waited, in batch %d", e.Record, e.Batch)
 		case RecordDropped:
-			s.line("record %d lost: %s", e.Record, outcomeName(e.Outcome))
+			s.logf("record %d lost: %s", e.Record, outcomeName(e.Outcome))
 		case ConnectTo:
-			s.line("connects to broker %d", e.Broker)
+			s.logf("connects to broker %d", e.Broker)
 		case DisconnectFrom:
-			s.line("disconnects from broker %d", e.Broker)
+			s.logf("disconnects from broker %d", e.Broker)
 		}
 	}
 }
 
-func (s *producerScript) because(e Effect) string {
+func (s *producerScript) errorSuffix(e Effect) string {
 	for _, c := range errorNames() {
 		if c.code == e.Error && e.Error != ProduceOK {
 			return " (" + c.name + ")"
@@ -417,7 +416,7 @@ func (s *producerScript) because(e Effect) string {
 	return ""
 }
 
-func (s *producerScript) contents(first BatchID) string {
+func (s *producerScript) formatBatches(first BatchID) string {
 	var text strings.Builder
 	for id := first; id != NoBatch; id = s.p.Batch(id).Next {
 		b := s.p.Batch(id)
@@ -438,15 +437,15 @@ func outcomeName(o Outcome) string {
 	}[o]
 }
 
-func (s *producerScript) line(format string, args ...any) {
+func (s *producerScript) logf(format string, args ...any) {
 	if !s.quiet {
-		fmt.Fprintf(&s.text, "%9s  %s\n", time.Duration(s.now).Round(100*time.Microsecond), fmt.Sprintf(format, args...))
+		fmt.Fprintf(&s.output, "%9s  %s\n", time.Duration(s.now).Round(100*time.Microsecond), fmt.Sprintf(format, args...))
 	}
 }
 
 func (s *producerScript) flush() string {
-	text := s.text.String()
-	s.text.Reset()
+	text := s.output.String()
+	s.output.Reset()
 	if text == "" {
 		return "nothing\n"
 	}

@@ -5,143 +5,148 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// This file is the idempotent part of TransactionManager.java for the Java
-// client. A producer bumps its epoch by itself, without a round trip.
+// This file implements the idempotence logic of the Java client's TransactionManager.java. The
+// producer bumps its epoch locally, without a round trip.
 
-// sequences number the batches of an idempotent producer.
-type sequences struct {
-	on         bool // batches have sequences the Java way
-	id         int64
-	epoch      int16
-	bump       bool // Java: before the next send
-	unresolved int  // partitions with an unresolved sequence
+// A sequenceTracker assigns sequence numbers to the batches of an idempotent producer.
+type sequenceTracker struct {
+	enabled              bool // true for an idempotent Java producer
+	producerID           int64
+	epoch                int16
+	needsEpochBump       bool // Java: bump the epoch before the next send
+	unresolvedPartitions int  // number of partitions with an unresolved sequence
 }
 
-// mustHold is RecordAccumulator.shouldStopDrainBatchesForPartition.
-func (s *sequences) mustHold(a *accumulator, q *producerPartition, head BatchID) bool {
-	if !s.on {
+// shouldStopDrain reports whether the partition's first batch must wait for earlier batches
+// (RecordAccumulator.shouldStopDrainBatchesForPartition).
+func (s *sequenceTracker) shouldStopDrain(a *accumulator, q *producerPartition, head BatchID) bool {
+	if !s.enabled {
 		return false
 	}
 	b := &a.batches[head]
-	first := q.flight.head
+	first := q.unacked.head
 	if b.flags&batchSequenced == 0 {
-		// Batches of an old epoch must come home first, and unresolved ones too.
-		return first != NoBatch && q.sequenceEpoch != s.epoch || q.unresolved >= 0
+		// A new batch waits until batches of an older epoch have completed and sequences are
+		// resolved.
+		return first != NoBatch && q.sequenceEpoch != s.epoch || q.unresolvedSequence >= 0
 	}
-	// A retry goes alone: only the oldest batch is sent while others are retried.
+	// Retries are sent one at a time, starting with the oldest unacknowledged batch.
 	return first != NoBatch && b.Sequence != a.batches[first].Sequence
 }
 
-// sequence prepares a batch for sending: a new batch gets its sequence, and a rewritten one no longer
-// counts as rewritten (RecordAccumulator.drainBatchesForOneNode, ProducerBatch.close).
-func (s *sequences) sequence(a *accumulator, q *producerPartition, id BatchID) {
+// assignSequence prepares a batch for sending: a new batch gets its sequence, and a rewritten one
+// no longer counts as rewritten (RecordAccumulator.drainBatchesForOneNode, ProducerBatch.close).
+func (s *sequenceTracker) assignSequence(a *accumulator, q *producerPartition, id BatchID) {
 	b := &a.batches[id]
-	b.flags &^= batchReset
-	if !s.on || b.flags&batchSequenced != 0 {
+	b.flags &^= batchSequenceReset
+	if !s.enabled || b.flags&batchSequenced != 0 {
 		return
 	}
-	if q.sequenceEpoch != s.epoch && q.flight.head == NoBatch {
-		s.startSequences(a, q)
+	if q.sequenceEpoch != s.epoch && q.unacked.head == NoBatch {
+		s.restartSequences(a, q)
 	}
 	b.flags |= batchSequenced
-	b.ProducerID, b.Epoch, b.Sequence = s.id, s.epoch, q.next
-	q.next = replication.AddSequence(q.next, b.Count)
-	a.pushBack(&q.flight, flightLinks, id)
+	b.ProducerID, b.Epoch, b.Sequence = s.producerID, s.epoch, q.nextSequence
+	q.nextSequence = replication.AddSequence(q.nextSequence, b.Count)
+	a.pushBack(&q.unacked, unackedLinks, id)
 }
 
-// forget takes a batch that ends out of its partition's sequences.
-func (s *sequences) forget(a *accumulator, q *producerPartition, id BatchID) {
-	if s.on && a.batches[id].flags&batchSequenced != 0 {
-		a.unlink(&q.flight, flightLinks, id)
+// untrackBatch removes a completing batch from its partition's list of unacknowledged batches.
+func (s *sequenceTracker) untrackBatch(a *accumulator, q *producerPartition, id BatchID) {
+	if s.enabled && a.batches[id].flags&batchSequenced != 0 {
+		a.unlink(&q.unacked, unackedLinks, id)
 	}
 }
 
-// startSequences gives the partition's batches sequences from 0 in the present
+// restartSequences renumbers the partition's unacknowledged batches from sequence 0 in the current
 // epoch (TxnPartitionEntry.startSequencesAtBeginning).
-func (s *sequences) startSequences(a *accumulator, q *producerPartition) {
-	q.next, q.lastAcked, q.sequenceEpoch = 0, -1, s.epoch
-	for id := q.flight.head; id != NoBatch; id = a.batches[id].links[flightLinks].next {
+func (s *sequenceTracker) restartSequences(a *accumulator, q *producerPartition) {
+	q.nextSequence, q.lastAckedSequence, q.sequenceEpoch = 0, -1, s.epoch
+	for id := q.unacked.head; id != NoBatch; id = a.batches[id].links[unackedLinks].next {
 		b := &a.batches[id]
-		b.ProducerID, b.Epoch, b.Sequence = s.id, s.epoch, q.next
-		b.flags |= batchReset
-		q.next = replication.AddSequence(q.next, b.Count)
+		b.ProducerID, b.Epoch, b.Sequence = s.producerID, s.epoch, q.nextSequence
+		b.flags |= batchSequenceReset
+		q.nextSequence = replication.AddSequence(q.nextSequence, b.Count)
 	}
 }
 
-// requestBump asks for a new epoch before anything else is sent
+// requestEpochBump requests a new producer epoch before the next send
 // (requestIdempotentEpochBumpForPartition).
-func (s *sequences) requestBump(q *producerPartition) {
-	q.rewrite = true
-	s.bump = true
+func (s *sequenceTracker) requestEpochBump(q *producerPartition) {
+	q.needsSequenceRewrite = true
+	s.needsEpochBump = true
 }
 
-// markUnresolved remembers that a batch that had been retried was given up:
-// whether the broker has its sequence is not known.
-func (s *sequences) markUnresolved(q *producerPartition, b *Batch) {
-	if q.unresolved < 0 {
-		s.unresolved++
+// markUnresolved records that a retried batch expired, so it is unknown whether the broker has its
+// sequence.
+func (s *sequenceTracker) markUnresolved(q *producerPartition, b *Batch) {
+	if q.unresolvedSequence < 0 {
+		s.unresolvedPartitions++
 	}
-	q.unresolved = max(q.unresolved, replication.AddSequence(b.Sequence, b.Count))
+	q.unresolvedSequence = max(q.unresolvedSequence, replication.AddSequence(b.Sequence, b.Count))
 }
 
-// isNext is TransactionManager.isNextSequence.
-func (q *producerPartition) isNext(sequence int32) bool { return sequence-q.lastAcked == 1 }
+// isNextSequence reports whether sequence directly follows the last acknowledged one
+// (TransactionManager.isNextSequence).
+func (q *producerPartition) isNextSequence(sequence int32) bool {
+	return sequence-q.lastAckedSequence == 1
+}
 
-// canRetrySequence is TransactionManager.canRetry for a producer without
-// transactions.
-func (s *sequences) canRetrySequence(q *producerPartition, b *Batch, code ProduceError) bool {
+// canRetrySequence reports whether an idempotent, non-transactional producer retries b after the
+// given error, and requests an epoch bump if one is needed (TransactionManager.canRetry).
+func (s *sequenceTracker) canRetrySequence(q *producerPartition, b *Batch, code ProduceError) bool {
 	if code == ProduceUnknownProducer {
-		if b.flags&batchReset == 0 {
-			s.requestBump(q)
+		if b.flags&batchSequenceReset == 0 {
+			s.requestEpochBump(q)
 		}
 		return true
 	}
 	if code != ProduceOutOfOrderSequence {
-		return code.Retriable()
+		return code.IsRetriable()
 	}
-	if q.unresolved < 0 && (b.flags&batchReset != 0 || !q.isNext(b.Sequence)) {
-		return true // an earlier batch is still to be answered
+	if q.unresolvedSequence < 0 && (b.flags&batchSequenceReset != 0 || !q.isNextSequence(b.Sequence)) {
+		return true // an earlier batch is still awaiting its response
 	}
-	if q.unresolved < 0 || b.Sequence == q.unresolved {
-		s.requestBump(q) // there is a gap in the log
+	if q.unresolvedSequence < 0 || b.Sequence == q.unresolvedSequence {
+		s.requestEpochBump(q) // there is a gap in the log
 	}
 	return true
 }
 
-// settleSequences is maybeResolveSequences and
-// bumpIdempotentEpochAndResetIdIfNeeded, which the sender runs before it sends.
-// Epochs are not exhausted in a run (2¹⁵ bumps give a new producer id in Kafka).
-func (s *sequences) settle(a *accumulator, now sim.Time) {
-	if s.unresolved > 0 {
+// resolveAndBumpEpoch resolves unresolved sequences and performs a requested epoch bump, as the
+// sender does before each send (maybeResolveSequences, bumpIdempotentEpochAndResetIdIfNeeded). A
+// run never exhausts the epochs; in Kafka, 2¹⁵ bumps lead to a new producer id.
+func (s *sequenceTracker) resolveAndBumpEpoch(a *accumulator, now sim.Time) {
+	if s.unresolvedPartitions > 0 {
 		for part := range a.partitions {
 			q := &a.partitions[part]
-			if q.unresolved < 0 || q.flight.head != NoBatch {
+			if q.unresolvedSequence < 0 || q.unacked.head != NoBatch {
 				continue
 			}
-			if !q.isNext(q.next) {
-				s.requestBump(q) // all that was in flight has expired
+			if !q.isNextSequence(q.nextSequence) {
+				s.requestEpochBump(q) // all batches that were in flight have expired
 			}
-			q.unresolved = -1
-			s.unresolved--
-			a.refresh(now, int32(part))
+			q.unresolvedSequence = -1
+			s.unresolvedPartitions--
+			a.updateReadiness(now, int32(part))
 		}
 	}
-	if !s.bump {
+	if !s.needsEpochBump {
 		return
 	}
-	s.bump = false
+	s.needsEpochBump = false
 	s.epoch++
 	for part := range a.partitions {
 		q := &a.partitions[part]
-		if !q.rewrite {
+		if !q.needsSequenceRewrite {
 			continue
 		}
-		q.rewrite = false
-		if q.unresolved >= 0 {
-			q.unresolved = -1
-			s.unresolved--
+		q.needsSequenceRewrite = false
+		if q.unresolvedSequence >= 0 {
+			q.unresolvedSequence = -1
+			s.unresolvedPartitions--
 		}
-		s.startSequences(a, q)
-		a.refresh(now, int32(part))
+		s.restartSequences(a, q)
+		a.updateReadiness(now, int32(part))
 	}
 }

@@ -1,9 +1,10 @@
-// Package quota is how brokers hold clients back that take more than their quota. Each broker counts by itself, for all
-// clients that share a quota together. It refuses nothing: it answers with the time for which the client is to send
-// nothing, and reads nothing of that connection meanwhile (KIP-13, KIP-124, KIP-219).
+// Package quota models how brokers throttle clients that exceed their quota. Each broker measures
+// usage independently, summed over all clients that share a quota. A broker rejects nothing: it
+// responds with a throttle time during which the client should not send, and stops reading from the
+// connection for that time (KIP-13, KIP-124, KIP-219).
 //
-// Sources: core/.../server/KafkaApis.scala (handleProduceRequest, handleFetchRequest), ClientQuotaManager,
-// ClientRequestQuotaManager.
+// Sources: core/.../server/KafkaApis.scala (handleProduceRequest, handleFetchRequest),
+// ClientQuotaManager, ClientRequestQuotaManager.
 package quota
 
 import (
@@ -14,78 +15,83 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A Book is what the brokers of a cluster have counted.
-type Book struct {
-	windows  windows
-	brokers  int
-	accounts [][]counted    // by broker
-	named    map[string]int // their places, by whose they are
+// A Manager tracks client quota usage on all brokers of a cluster.
+type Manager struct {
+	windows       windowConfig
+	brokerCount   int
+	usages        [][]brokerUsage // indexed by quota entity, then by broker
+	indexByEntity map[string]int  // maps a quota entity to its index in usages
 }
 
-// counted is what a broker has of one quota.
-type counted struct{ produced, fetched, worked rate }
+// brokerUsage holds the rates that one broker has measured for one quota entity.
+type brokerUsage struct{ produceRate, fetchRate, requestTimeRate sampledRate }
 
-// NewBook returns an empty one.
-func NewBook(c *scenario.Cluster) *Book {
-	return &Book{windows: windows{c.Config.QuotaWindows, c.Config.QuotaWindow}, brokers: len(c.Brokers), named: map[string]int{}}
+// NewManager returns a Manager with no recorded usage.
+func NewManager(c *scenario.Cluster) *Manager {
+	return &Manager{windows: windowConfig{c.Config.QuotaWindows, c.Config.QuotaWindow}, brokerCount: len(c.Brokers), indexByEntity: map[string]int{}}
 }
 
-// Restart is a new process of a broker, from 0, which has counted nothing.
-func (b *Book) Restart(broker int) {
-	for _, account := range b.accounts {
-		account[broker] = counted{}
+// ResetBroker clears the usage measured by a broker whose process has restarted. Brokers are
+// numbered from 0.
+func (b *Manager) ResetBroker(broker int) {
+	for _, account := range b.usages {
+		account[broker] = brokerUsage{}
 	}
 }
 
-// A Client is the instances of a producer, or the members of a group.
+// A Client tracks the throttling of all instances of one producer, or all members of one consumer
+// group.
 type Client struct {
-	limits  *scenario.Quota
-	windows windows
-	account []counted
-	until   sim.Time      // some broker holds it back
-	held    time.Duration // in all, until then
+	limits         *scenario.Quota
+	windows        windowConfig
+	usage          []brokerUsage
+	throttledUntil sim.Time      // latest end of a throttle by any broker
+	totalThrottled time.Duration // total throttled time up to throttledUntil
 }
 
-// Client opens the account of a quota, or joins it.
-func (b *Book) Client(q *scenario.Quota) *Client {
-	at, known := b.named[q.Of]
+// NewClient returns a client that is subject to q. Clients with the same quota entity share their
+// usage.
+func (b *Manager) NewClient(q *scenario.Quota) *Client {
+	at, known := b.indexByEntity[q.Of]
 	if !known {
-		at, b.accounts = len(b.accounts), append(b.accounts, make([]counted, b.brokers))
-		b.named[q.Of] = at
+		at, b.usages = len(b.usages), append(b.usages, make([]brokerUsage, b.brokerCount))
+		b.indexByEntity[q.Of] = at
 	}
-	return &Client{limits: q, windows: b.windows, account: b.accounts[at]}
+	return &Client{limits: q, windows: b.windows, usage: b.usages[at]}
 }
 
-// Of is whose quota it has.
-func (c *Client) Of() string { return c.limits.Of }
+// Entity returns the name of the quota entity to which the client belongs.
+func (c *Client) Entity() string { return c.limits.Of }
 
-// Produced counts a produce request that is done and has taken a broker's threads some time, and returns the throttle time.
-// Who gets no answer is not held back for that time.
-func (c *Client) Produced(now sim.Time, broker int, bytes int64, work time.Duration, answered bool) time.Duration {
-	a := &c.account[broker]
-	throttle := c.count(now, &a.produced, float64(bytes), float64(c.limits.Produce))
-	if answered {
-		throttle = max(throttle, c.worked(now, a, work))
+// RecordProduce records the bytes and broker thread time of a completed produce request, and
+// returns the throttle time. A request without a response (acks=0) is not throttled for thread
+// time.
+func (c *Client) RecordProduce(now sim.Time, broker int, bytes int64, threadTime time.Duration, hasResponse bool) time.Duration {
+	a := &c.usage[broker]
+	throttle := c.recordAndThrottle(now, &a.produceRate, float64(bytes), float64(c.limits.Produce))
+	if hasResponse {
+		throttle = max(throttle, c.recordRequestTime(now, a, threadTime))
 	}
-	return c.hold(now, throttle)
+	return c.applyThrottle(now, throttle)
 }
 
-// Fetched does the same with the answer to a fetch. If there is a throttle time the broker sends an empty one instead,
-// whose bytes do not count.
-func (c *Client) Fetched(now sim.Time, broker int, bytes int64, work func(bytes int64) time.Duration) time.Duration {
-	a := &c.account[broker]
-	throttle := max(c.worked(now, a, work(0)), c.count(now, &a.fetched, float64(bytes), float64(c.limits.Fetch)))
+// RecordFetch records the bytes and broker thread time of a fetch response, and returns the
+// throttle time. If the client is throttled, the broker sends an empty response instead, and the
+// bytes are not counted.
+func (c *Client) RecordFetch(now sim.Time, broker int, bytes int64, threadTime func(bytes int64) time.Duration) time.Duration {
+	a := &c.usage[broker]
+	throttle := max(c.recordRequestTime(now, a, threadTime(0)), c.recordAndThrottle(now, &a.fetchRate, float64(bytes), float64(c.limits.Fetch)))
 	switch {
 	case throttle > 0 && c.limits.Fetch > 0:
-		a.fetched.record(now, c.windows, -float64(bytes))
-	case throttle == 0 && c.limits.Request > 0: // the network thread's time counts when it has sent them
-		a.worked.record(now, c.windows, 100*(work(bytes)-work(0)).Seconds())
+		a.fetchRate.record(now, c.windows, -float64(bytes))
+	case throttle == 0 && c.limits.Request > 0: // network thread time counts only if the bytes are actually sent
+		a.requestTimeRate.record(now, c.windows, 100*(threadTime(bytes)-threadTime(0)).Seconds())
 	}
-	return c.hold(now, throttle)
+	return c.applyThrottle(now, throttle)
 }
 
-// FetchLimit is the most that a broker puts into one answer, as more would always be refused
-// (getMaxValueInQuotaWindow).
+// FetchLimit returns the maximum size of one fetch response in bytes, since a larger one would
+// always be throttled (getMaxValueInQuotaWindow).
 func (c *Client) FetchLimit() int64 {
 	if c == nil || c.limits.Fetch == 0 {
 		return math.MaxInt64
@@ -93,30 +99,32 @@ func (c *Client) FetchLimit() int64 {
 	return int64(min(float64(c.limits.Fetch)*float64(c.windows.count-1)*c.windows.length.Seconds(), math.MaxInt32))
 }
 
-// worked counts the time of threads, for which nobody is held back for longer than a window at a time.
-func (c *Client) worked(now sim.Time, a *counted, work time.Duration) time.Duration {
-	return min(c.count(now, &a.worked, 100*work.Seconds(), c.limits.Request), c.windows.length)
+// recordRequestTime records broker thread time against the request quota and returns the throttle
+// time, which is at most one window.
+func (c *Client) recordRequestTime(now sim.Time, a *brokerUsage, threadTime time.Duration) time.Duration {
+	return min(c.recordAndThrottle(now, &a.requestTimeRate, 100*threadTime.Seconds(), c.limits.Request), c.windows.length)
 }
 
-func (c *Client) count(now sim.Time, r *rate, amount, bound float64) time.Duration {
+func (c *Client) recordAndThrottle(now sim.Time, r *sampledRate, amount, bound float64) time.Duration {
 	if bound == 0 {
 		return 0
 	}
 	r.record(now, c.windows, amount)
-	return r.excess(now, c.windows, bound)
+	return r.throttleTime(now, c.windows, bound)
 }
 
-func (c *Client) hold(now sim.Time, throttle time.Duration) time.Duration {
-	if until := now.Add(throttle); until > c.until {
-		c.held, c.until = c.held+until.Sub(max(now, c.until)), until
+func (c *Client) applyThrottle(now sim.Time, throttle time.Duration) time.Duration {
+	if until := now.Add(throttle); until > c.throttledUntil {
+		c.totalThrottled, c.throttledUntil = c.totalThrottled+until.Sub(max(now, c.throttledUntil)), until
 	}
 	return throttle
 }
 
-// Throttled is for how long some broker has held the client back, by the end of a run.
-func (c *Client) Throttled(end sim.Time) time.Duration {
+// ThrottledTime returns the total time up to end during which at least one broker throttled the
+// client.
+func (c *Client) ThrottledTime(end sim.Time) time.Duration {
 	if c == nil {
 		return 0
 	}
-	return c.held - max(0, c.until.Sub(end))
+	return c.totalThrottled - max(0, c.throttledUntil.Sub(end))
 }

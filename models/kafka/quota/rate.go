@@ -6,63 +6,65 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A rate is how much of something a broker has counted a second lately: a sum for each of some windows, of which one
-// begins when something is counted and the last one is over.
+// A sampledRate measures a recent per-second rate by keeping one sum per time window. A new window
+// starts when a value is recorded after the previous window has ended.
 //
 // Sources: clients/.../common/metrics/stats/{Rate, SampledStat}.java.
-type rate struct {
+type sampledRate struct {
 	samples []sample
 	current int
 }
 
 type sample struct {
-	begun, last sim.Time
-	sum         float64
+	startedAt, lastRecordedAt sim.Time
+	sum                       float64
 }
 
-// windows are how many of them count, and how long each is.
-type windows struct {
+// windowConfig holds the number and length of the windows over which a rate is measured.
+type windowConfig struct {
 	count  int
 	length time.Duration
 }
 
-// record counts an amount. One window more is kept than count, as the oldest overlaps.
-func (r *rate) record(now sim.Time, w windows, amount float64) {
+// record adds amount to the current window. It keeps w.count + 1 windows, because the oldest one
+// partly overlaps the measured period.
+func (r *sampledRate) record(now sim.Time, w windowConfig, amount float64) {
 	switch {
 	case len(r.samples) == 0:
-		r.samples = append(r.samples, sample{begun: now})
-	case now.Sub(r.samples[r.current].begun) >= w.length:
+		r.samples = append(r.samples, sample{startedAt: now})
+	case now.Sub(r.samples[r.current].startedAt) >= w.length:
 		if r.current = (r.current + 1) % (w.count + 1); r.current == len(r.samples) {
 			r.samples = append(r.samples, sample{})
 		}
-		r.samples[r.current] = sample{begun: now}
+		r.samples[r.current] = sample{startedAt: now}
 	}
 	s := &r.samples[r.current]
-	s.sum, s.last = s.sum+amount, now
+	s.sum, s.lastRecordedAt = s.sum+amount, now
 }
 
-// total is the sum of the samples that still count, and the time since the oldest began.
-func (r *rate) total(now sim.Time, w windows) (sum float64, over time.Duration) {
+// total returns the sum of the unexpired samples and the time since the oldest one started.
+func (r *sampledRate) total(now sim.Time, w windowConfig) (sum float64, elapsed time.Duration) {
 	oldest := now
 	for i := range r.samples {
 		s := &r.samples[i]
-		if now.Sub(s.last) >= time.Duration(w.count)*w.length {
-			*s = sample{begun: now, last: now}
+		if now.Sub(s.lastRecordedAt) >= time.Duration(w.count)*w.length {
+			*s = sample{startedAt: now, lastRecordedAt: now}
 		}
-		sum, oldest = sum+s.sum, min(oldest, s.begun)
+		sum, oldest = sum+s.sum, min(oldest, s.startedAt)
 	}
 	return sum, now.Sub(oldest)
 }
 
-// excess is how long nothing more may be counted until the rate is back at a bound: (rate − bound) / bound × the time
-// over which it is taken, in whole milliseconds (server/.../quota/QuotaUtils.java). That time is all but one of the
-// windows at least, so that a client that has been quiet may do so many seconds' worth at once.
-func (r *rate) excess(now sim.Time, w windows, bound float64) time.Duration {
-	sum, over := r.total(now, w)
-	over += time.Duration(max(0, w.count-1-int(over/w.length))) * w.length
-	wait := min(sum/bound-max(over, time.Millisecond).Seconds(), longest.Seconds())
+// throttleTime returns how long the client must pause for the rate to fall back to bound: (rate −
+// bound) / bound × the measured period, in whole milliseconds (server/.../quota/QuotaUtils.java).
+// The period is at least w.count − 1 windows, so a client that has been idle may burst that many
+// windows' worth of its quota.
+func (r *sampledRate) throttleTime(now sim.Time, w windowConfig, bound float64) time.Duration {
+	sum, elapsed := r.total(now, w)
+	elapsed += time.Duration(max(0, w.count-1-int(elapsed/w.length))) * w.length
+	wait := min(sum/bound-max(elapsed, time.Millisecond).Seconds(), maxThrottleTime.Seconds())
 	return time.Duration(max(0, wait) * float64(time.Second)).Round(time.Millisecond)
 }
 
-// longest is what fits into throttle_time_ms of a response.
-const longest = (1<<31 - 1) * time.Millisecond
+// maxThrottleTime is the largest value that fits in a response's throttle_time_ms.
+const maxThrottleTime = (1<<31 - 1) * time.Millisecond

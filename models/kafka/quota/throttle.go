@@ -7,22 +7,24 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Throttle is what a broker has lately sent, or fetched, of throttled replicas (ReplicationQuotaManager). The zero
-// one has seen nothing.
-type Throttle struct{ copied rate }
+// A Throttle measures the recent rate at which a broker has sent or fetched data of throttled
+// replicas (ReplicationQuotaManager). The zero value is ready to use.
+type Throttle struct{ byteRate sampledRate }
 
-// ofReplicas are replication.quota.window.num and replication.quota.window.size.seconds.
-func ofReplicas() windows { return windows{count: 11, length: time.Second} }
+// replicationWindows returns the defaults of replication.quota.window.num and
+// replication.quota.window.size.seconds.
+func replicationWindows() windowConfig { return windowConfig{count: 11, length: time.Second} }
 
-// Record counts bytes.
+// Record adds bytes of throttled replication traffic.
 func (t *Throttle) Record(now sim.Time, bytes int64) {
-	t.copied.record(now, ofReplicas(), float64(bytes))
+	t.byteRate.record(now, replicationWindows(), float64(bytes))
 }
 
-// Exceeded says whether that is more than a bound (isQuotaExceeded). Unlike a client's rate it is taken over the time
-// since its oldest sample, and one window at least (SimpleRate): nothing is saved up before a move.
-func (t *Throttle) Exceeded(now sim.Time, bound unit.ByteRate) bool {
-	w := ofReplicas()
-	sum, over := t.copied.total(now, w)
+// IsExceeded reports whether the measured rate is above bound (isQuotaExceeded). Unlike a client's
+// rate, it is measured over the time since the oldest sample, and at least one window (SimpleRate),
+// so idle time before a reassignment does not allow a burst.
+func (t *Throttle) IsExceeded(now sim.Time, bound unit.ByteRate) bool {
+	w := replicationWindows()
+	sum, over := t.byteRate.total(now, w)
 	return sum > float64(bound)*max(over, w.length).Seconds()
 }

@@ -11,62 +11,65 @@ import (
 // partition (storage/.../ProducerStateEntry.NUM_BATCHES_TO_RETAIN).
 const retainedBatches = 5
 
-// NoProducerEpoch stands for "none" on the wire (RecordBatch.NO_PRODUCER_EPOCH).
+// NoProducerEpoch means that there is no producer epoch (RecordBatch.NO_PRODUCER_EPOCH).
 const NoProducerEpoch int16 = -1
 
-// DedupVerdict is what a partition leader does with an idempotent batch.
+// DedupVerdict is a partition leader's decision on a batch from an idempotent producer.
 type DedupVerdict uint8
 
-// Verdicts on a batch.
+// Results of ProducerState.Check.
 const (
-	// DedupAppend: it is the next one.
+	// DedupAppend means that the batch is next in sequence and can be appended.
 	DedupAppend DedupVerdict = iota + 1
-	// DedupDuplicate: it was appended before; answer ProduceOK with that offset.
+	// DedupDuplicate means that the batch was already appended. The leader responds with ProduceOK
+	// and the original offset.
 	DedupDuplicate
-	// DedupOutOfOrder: answer ProduceOutOfOrderSequence.
+	// DedupOutOfOrder means that the sequence is unexpected. The leader responds with
+	// ProduceOutOfOrderSequence.
 	DedupOutOfOrder
-	// DedupFenced: an older epoch; answer ProduceInvalidProducerEpoch.
+	// DedupFenced means that the producer epoch is old. The leader responds with
+	// ProduceInvalidProducerEpoch.
 	DedupFenced
 )
 
-// A ProducerState is what the log of a partition knows of one producer: its
-// epoch and its last five batches. The zero value knows nothing. It is a flat
-// value: a copy is a fork, and equal states are ==.
+// A ProducerState is a partition's record of one producer: its epoch and its last five batches. The
+// zero value is an unknown producer. It contains no pointers, so copies are independent and states
+// can be compared with ==.
 //
 // Source: storage/.../ProducerStateEntry.java, ProducerAppendInfo.java,
 // UnifiedLog.analyzeAndValidateProducerState.
 type ProducerState struct {
-	length  uint8                          // of batches; 0 while nothing is known
-	epoch   int16                          // of the batches
-	batches [retainedBatches]appendedBatch // oldest first
+	batchCount uint8                          // entries used in batches; 0 for an unknown producer
+	epoch      int16                          // producer epoch of the retained batches
+	batches    [retainedBatches]appendedBatch // oldest first
 }
 
-// appendedBatch is one remembered batch.
+// appendedBatch holds the sequences and offset of one retained batch.
 type appendedBatch struct {
 	firstSequence, lastSequence int32
 	firstOffset                 kafka.Offset
 }
 
-// Check decides on a batch of a client. Sequences wrap from 2³¹−1 to 0. offset
-// is that of the first record of an equal batch, for DedupDuplicate.
+// Check validates the epoch and sequences of a client's batch. Sequences wrap from 2³¹−1 to 0. For
+// DedupDuplicate, offset is the first offset of the original batch.
 //
-// A partition that knows nothing of the producer takes any sequence
-// (ProducerAppendInfo.checkSequence): after a truncation or an unclean election
-// a retry can be appended although an earlier batch is missing.
+// A partition accepts any sequence from an unknown producer (ProducerAppendInfo.checkSequence).
+// After a truncation or an unclean election, a retry can therefore be appended even though an
+// earlier batch is missing.
 func (s *ProducerState) Check(epoch int16, firstSequence, lastSequence int32) (verdict DedupVerdict, offset kafka.Offset) {
-	if s.length == 0 {
+	if s.batchCount == 0 {
 		return DedupAppend, -1
 	}
 	if epoch == s.epoch {
-		for _, b := range s.batches[:s.length] {
+		for _, b := range s.batches[:s.batchCount] {
 			if b.firstSequence == firstSequence && b.lastSequence == lastSequence {
 				return DedupDuplicate, b.firstOffset
 			}
 		}
 	}
-	expected := int32(0) // a new epoch begins anew
+	expected := int32(0) // a new epoch starts at sequence 0
 	if epoch == s.epoch {
-		expected = AddSequence(s.batches[s.length-1].lastSequence, 1)
+		expected = AddSequence(s.batches[s.batchCount-1].lastSequence, 1)
 	}
 	switch {
 	case epoch < s.epoch:
@@ -78,53 +81,53 @@ func (s *ProducerState) Check(epoch int16, firstSequence, lastSequence int32) (v
 	}
 }
 
-// Append remembers a batch, after Check or as it comes by replication, where
-// nothing is checked. A new epoch forgets the batches of the old one.
+// Append records a batch that passed Check or arrived through replication, which is not checked. A
+// new epoch discards the batches of the old one.
 func (s *ProducerState) Append(epoch int16, firstSequence, lastSequence int32, firstOffset kafka.Offset) {
 	if epoch != s.epoch {
 		*s = ProducerState{epoch: epoch}
 	}
-	if s.length == retainedBatches {
+	if s.batchCount == retainedBatches {
 		copy(s.batches[:], s.batches[1:])
-		s.length--
+		s.batchCount--
 	}
-	s.batches[s.length] = appendedBatch{firstSequence, lastSequence, firstOffset}
-	s.length++
+	s.batches[s.batchCount] = appendedBatch{firstSequence, lastSequence, firstOffset}
+	s.batchCount++
 }
 
-// Epoch is the producer's epoch, or NoProducerEpoch if it is unknown.
+// Epoch returns the producer's epoch, or NoProducerEpoch if the producer is unknown.
 func (s *ProducerState) Epoch() int16 {
-	if s.length == 0 {
+	if s.batchCount == 0 {
 		return NoProducerEpoch
 	}
 	return s.epoch
 }
 
-// ProducerStates is what the log of a partition knows of its producers, by their
-// ids: of those that have written to it, and of no others. The zero value knows
-// none (storage/.../ProducerStateManager.java).
+// ProducerStates holds the state of every producer that has written to a partition, keyed by
+// producer id (storage/.../ProducerStateManager.java). The zero value is empty and ready to use.
 type ProducerStates struct {
-	known []knownProducer // in the order of their ids
+	producers []producerEntry // sorted by producer id
 }
 
-// knownProducer is a producer that has written to a partition.
-type knownProducer struct {
+// producerEntry is the state of a producer that has written to a partition.
+type producerEntry struct {
 	id    int64
 	state ProducerState
 }
 
-// Of is what is known of a producer, to be read and changed until the next call.
-func (s *ProducerStates) Of(id int64) *ProducerState {
-	at, known := slices.BinarySearchFunc(s.known, id, func(p knownProducer, id int64) int { return cmp.Compare(p.id, id) })
+// GetOrCreate returns the state of a producer, adding an empty one if needed. The pointer is valid
+// until the next call.
+func (s *ProducerStates) GetOrCreate(id int64) *ProducerState {
+	at, known := slices.BinarySearchFunc(s.producers, id, func(p producerEntry, id int64) int { return cmp.Compare(p.id, id) })
 	if !known {
-		s.known = slices.Insert(s.known, at, knownProducer{id: id})
+		s.producers = slices.Insert(s.producers, at, producerEntry{id: id})
 	}
-	return &s.known[at].state
+	return &s.producers[at].state
 }
 
-// Forget makes all producers unknown.
-func (s *ProducerStates) Forget() { s.known = s.known[:0] }
+// Clear removes the state of all producers.
+func (s *ProducerStates) Clear() { s.producers = s.producers[:0] }
 
-// AddSequence is the sequence n records after s, n ≥ 0; it wraps from 2³¹−1 to
-// 0 (DefaultRecordBatch.incrementSequence).
+// AddSequence returns the sequence number n records after s, for n ≥ 0. It wraps from 2³¹−1 to 0
+// (DefaultRecordBatch.incrementSequence).
 func AddSequence(s, n int32) int32 { return int32((int64(s) + int64(n)) & 0x7fffffff) }

@@ -9,7 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// TestDedupScripts runs testdata/dedup: one producer's batches at one partition.
+// TestDedupScripts runs the scripts in testdata/dedup, which append one producer's batches to one
+// partition.
 func TestDedupScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/dedup", func(t *testing.T, path string) {
 		t.Helper()
@@ -47,25 +48,24 @@ func TestDedupScripts(t *testing.T) {
 	})
 }
 
-// TestProducersAreKnownApart: each producer that writes to a partition has its own
-// sequences there, in whatever order they come, and a late batch of one that has been
-// replaced changes nothing for the new one.
-func TestProducersAreKnownApart(t *testing.T) {
+// Each producer has its own sequences in a partition, whatever the order of their writes, so a late
+// batch from a replaced producer does not affect its successor.
+func TestProducerStatesAreIndependent(t *testing.T) {
 	t.Parallel()
 	var s ProducerStates
 	for at, id := range []int64{7, 2, 9, 4} {
-		s.Of(id).Append(0, 0, int32(id), kafka.Offset(at))
+		s.GetOrCreate(id).Append(0, 0, int32(id), kafka.Offset(at))
 	}
 	for at, id := range []int64{7, 2, 9, 4} {
-		if verdict, offset := s.Of(id).Check(0, 0, int32(id)); verdict != DedupDuplicate || offset != kafka.Offset(at) {
+		if verdict, offset := s.GetOrCreate(id).Check(0, 0, int32(id)); verdict != DedupDuplicate || offset != kafka.Offset(at) {
 			t.Errorf("the batch of producer %d again: verdict %d at %d, want a duplicate of the one at %d", id, verdict, offset, at)
 		}
 	}
-	if verdict, _ := s.Of(3).Check(0, 5, 5); verdict != DedupAppend {
+	if verdict, _ := s.GetOrCreate(3).Check(0, 5, 5); verdict != DedupAppend {
 		t.Errorf("a producer that has not written: verdict %d, want an append", verdict)
 	}
-	s.Forget()
-	if verdict, _ := s.Of(7).Check(0, 5, 5); verdict != DedupAppend {
+	s.Clear()
+	if verdict, _ := s.GetOrCreate(7).Check(0, 5, 5); verdict != DedupAppend {
 		t.Errorf("after all were forgotten: verdict %d, want an append", verdict)
 	}
 }

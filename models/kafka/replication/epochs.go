@@ -4,24 +4,24 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// NoEpoch is an undefined leader epoch (-1 on the wire).
+// NoEpoch is an undefined leader epoch. It is -1 in the Kafka protocol.
 const NoEpoch kafka.LeaderEpoch = -1
 
-// An EpochStart says at which offset a leader epoch began in one log.
+// An EpochStart records the offset at which a leader epoch began in one log.
 type EpochStart struct {
 	Epoch kafka.LeaderEpoch
 	Start kafka.Offset
 }
 
-// An EpochCache is a log's leader epochs; both epochs and offsets ascend
-// strictly (storage/.../epoch/LeaderEpochFileCache.java).
+// An EpochCache holds a log's leader epochs. Both epochs and offsets are strictly increasing
+// (storage/.../epoch/LeaderEpochFileCache.java).
 type EpochCache struct {
 	Entries []EpochStart
 }
 
-// Assign notes that an epoch begins at start: a batch of it was appended there,
-// or a leader of it begins with this log end. An epoch keeps its first start. What
-// the new entry contradicts goes: a leader that appended nothing leaves no trace
+// Assign records that epoch begins at offset start, because a batch of that epoch was appended
+// there or its leader took over at that log end. An epoch keeps its first start offset. Conflicting
+// entries are removed, so the epoch of a leader that appended nothing disappears
 // (LeaderEpochFileCache.assign, maybeTruncateNonMonotonicEntries).
 func (c *EpochCache) Assign(epoch kafka.LeaderEpoch, start kafka.Offset) {
 	n := len(c.Entries)
@@ -34,8 +34,8 @@ func (c *EpochCache) Assign(epoch kafka.LeaderEpoch, start kafka.Offset) {
 	c.Entries = append(c.Entries[:n], EpochStart{epoch, start})
 }
 
-// Latest is the epoch of the last batch, or of a leader that has not appended
-// yet, or NoEpoch.
+// Latest returns the newest epoch, whether or not it has any batches yet, or NoEpoch if the cache
+// is empty.
 func (c *EpochCache) Latest() kafka.LeaderEpoch {
 	if len(c.Entries) == 0 {
 		return NoEpoch
@@ -43,25 +43,24 @@ func (c *EpochCache) Latest() kafka.LeaderEpoch {
 	return c.Entries[len(c.Entries)-1].Epoch
 }
 
-// EndOffset returns the largest known epoch that is not above the asked one and
-// where it ends in a log that ends at logEnd (LeaderEpochFileCache.endOffsetFor).
-// An epoch below all known ones ends where the first of those begins, under its
-// own name: its batches have been deleted. For one above all known ones, and for
-// NoEpoch, the answer is NoEpoch and UnknownOffset.
-func (c *EpochCache) EndOffset(asked kafka.LeaderEpoch, logEnd kafka.Offset) (kafka.LeaderEpoch, kafka.Offset) {
+// EndOffset returns the largest known epoch that is at most requested, and its end offset in a log
+// that ends at logEnd (LeaderEpochFileCache.endOffsetFor). If requested is below all known epochs,
+// its batches have been deleted, and the result is requested and the start of the first known
+// epoch. If it is above all known epochs or is NoEpoch, the result is NoEpoch and UnknownOffset.
+func (c *EpochCache) EndOffset(requested kafka.LeaderEpoch, logEnd kafka.Offset) (kafka.LeaderEpoch, kafka.Offset) {
 	n := len(c.Entries)
-	if asked == NoEpoch || n == 0 || c.Entries[n-1].Epoch < asked {
+	if requested == NoEpoch || n == 0 || c.Entries[n-1].Epoch < requested {
 		return NoEpoch, UnknownOffset
 	}
 	end := logEnd
 	for i := n - 1; i >= 0; i-- {
 		e := c.Entries[i]
-		if e.Epoch <= asked {
+		if e.Epoch <= requested {
 			return e.Epoch, end
 		}
 		end = e.Start
 	}
-	return asked, end
+	return requested, end
 }
 
 // TruncateFromEnd drops epochs that begin at or after the new log end
@@ -74,43 +73,43 @@ func (c *EpochCache) TruncateFromEnd(logEnd kafka.Offset) {
 	c.Entries = c.Entries[:n]
 }
 
-// TruncateFromStart drops the epochs that end at or before the new log start; the
-// one that holds it begins there now (LeaderEpochFileCache.truncateFromStart).
+// TruncateFromStart drops the epochs that end at or before the new log start, and moves the start
+// of the epoch that contains it up to logStart (LeaderEpochFileCache.truncateFromStart).
 func (c *EpochCache) TruncateFromStart(logStart kafka.Offset) {
-	gone := 0
-	for gone < len(c.Entries) && c.Entries[gone].Start <= logStart {
-		gone++
+	dropped := 0
+	for dropped < len(c.Entries) && c.Entries[dropped].Start <= logStart {
+		dropped++
 	}
-	if gone == 0 {
+	if dropped == 0 {
 		return
 	}
-	c.Entries[gone-1].Start = logStart
-	c.Entries = append(c.Entries[:0], c.Entries[gone-1:]...)
+	c.Entries[dropped-1].Start = logStart
+	c.Entries = append(c.Entries[:0], c.Entries[dropped-1:]...)
 }
 
-// A Divergence is where a follower's log stops agreeing with its leader's.
+// A Divergence is the point at which a follower's log stops matching its leader's.
 type Divergence struct {
 	Epoch kafka.LeaderEpoch
 	End   kafka.Offset
 }
 
-// FetchVerdict is what a leader says of the position of a fetch.
+// FetchVerdict is the result of a leader's validation of a fetch position.
 type FetchVerdict uint8
 
-// Verdicts on a fetch.
+// Results of EpochCache.CheckFetch.
 const (
-	// FetchInRange: it is served.
+	// FetchInRange means that the fetch can be served.
 	FetchInRange FetchVerdict = iota + 1
-	// FetchDiverges: whoever asks must truncate first, with the Divergence.
+	// FetchDiverges means that the fetcher must first truncate its log according to the Divergence.
 	FetchDiverges
-	// FetchOutOfRange: OFFSET_OUT_OF_RANGE.
+	// FetchOutOfRange means that the leader responds with OFFSET_OUT_OF_RANGE.
 	FetchOutOfRange
 )
 
-// CheckFetch compares a fetch at offset from, behind a batch of lastEpoch, with a
-// leader's log of [start, end) (Partition.readRecords, LocalLog.read). If the
-// leader's end for that epoch lies below the offset, or it knows a smaller epoch
-// only, the logs diverge. NoEpoch asks for no comparison.
+// CheckFetch validates a fetch at offset from, whose preceding batch has lastEpoch, against a
+// leader's log with offsets [start, end) (Partition.readRecords, LocalLog.read). The logs diverge
+// if that epoch ends before from on the leader, or if the leader has only an older epoch. A
+// lastEpoch of NoEpoch skips the divergence check.
 func (c *EpochCache) CheckFetch(lastEpoch kafka.LeaderEpoch, from, start, end kafka.Offset) (FetchVerdict, Divergence) {
 	if lastEpoch != NoEpoch {
 		epoch, epochEnd := c.EndOffset(lastEpoch, end)
@@ -127,15 +126,15 @@ func (c *EpochCache) CheckFetch(lastEpoch kafka.LeaderEpoch, from, start, end ka
 	return FetchInRange, Divergence{}
 }
 
-// TruncationOffset is where a follower whose log ends at logEnd cuts after
-// hearing of a divergence (AbstractFetcherThread.getOffsetTruncationState): the
-// smaller of both logs' ends for the epoch; when the follower does not know the
-// epoch, the end of its own largest smaller one, after which it asks again
-// (KIP-279). The cut may lie below the follower's log start.
+// TruncationOffset returns the offset to which a follower whose log ends at logEnd truncates after
+// a divergence (AbstractFetcherThread.getOffsetTruncationState). It is the smaller of the two logs'
+// end offsets for the epoch. If the follower does not have that epoch, it truncates to the end of
+// its largest older epoch and fetches again (KIP-279). The result may be below the follower's log
+// start.
 func (c *EpochCache) TruncationOffset(d Divergence, logEnd kafka.Offset) kafka.Offset {
 	epoch, end := c.EndOffset(d.Epoch, logEnd)
 	switch epoch {
-	case NoEpoch: // it tracks no epochs
+	case NoEpoch: // the follower has no end offset for this epoch
 		return min(d.End, logEnd)
 	case d.Epoch:
 		return min(end, d.End, logEnd)

@@ -12,35 +12,35 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/kafkatest"
 )
 
-// The scripts under testdata/epochs are stories of logs and their leader epochs.
-// A log is written as its batches, one record each: 0*3 1*2 are three records of
-// epoch 0 and two of epoch 1.
+// The scripts in testdata/epochs operate on logs and their leader epochs. A log is written as runs
+// of single-record batches: 0*3 1*2 means three records of epoch 0 followed by two of epoch 1. The
+// commands are:
 //
-//	cache     one "epoch start" a line, as they are assigned
-//	assign, truncate-end, truncate-start, end-offset, latest   on that cache
-//	log       name=a start=0, its records as input
-//	lead      log=a epoch=3: a leader of that epoch begins
-//	append    log=a count=2: it appends
-//	fetch     follower=b leader=a [rounds=1]: rounds until the logs agree
-//	retain    log=a from=5
+//	cache: build a cache from input lines of the form "epoch start"
+//	assign, truncate-end, truncate-start, end-offset, latest: operate on that cache
+//	log name=a start=0: create a log from the input records
+//	lead log=a epoch=3: start a leader epoch
+//	append log=a count=2: append records as the leader
+//	fetch follower=b leader=a [rounds=1]: fetch until the logs match
+//	retain log=a from=5: delete the records before an offset
 func TestEpochScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/epochs", func(t *testing.T, path string) {
 		t.Helper()
-		story := epochStory{logs: map[string]*testLog{}}
+		script := epochScript{logs: map[string]*testLog{}}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
-			return story.run(t, d)
+			return script.run(t, d)
 		})
 	})
 }
 
-// A testLog is a log of one record a batch, which it keeps by its epoch, and the
-// cache of its epochs. Records of the same epoch and offset are the same record.
+// A testLog is a log of single-record batches, each represented by its leader epoch, together with
+// its epoch cache. Records with the same epoch and offset are identical.
 type testLog struct {
 	start   kafka.Offset
 	records []kafka.LeaderEpoch
 	cache   EpochCache
-	epoch   kafka.LeaderEpoch // in which it leads
+	epoch   kafka.LeaderEpoch // epoch in which this log's replica is the leader
 }
 
 func (l *testLog) end() kafka.Offset { return l.start + kafka.Offset(len(l.records)) }
@@ -50,13 +50,13 @@ func (l *testLog) append(epoch kafka.LeaderEpoch) {
 	l.records = append(l.records, epoch)
 }
 
-// lead is what a leader does to its log when its epoch begins.
-func (l *testLog) lead(epoch kafka.LeaderEpoch) {
+// becomeLeader starts a leader epoch at the log end.
+func (l *testLog) becomeLeader(epoch kafka.LeaderEpoch) {
 	l.epoch = epoch
 	l.cache.Assign(epoch, l.end())
 }
 
-// truncate is UnifiedLog.truncateTo.
+// truncate truncates the log to the given offset (UnifiedLog.truncateTo).
 func (l *testLog) truncate(to kafka.Offset) {
 	if to < l.start {
 		l.reset(to)
@@ -69,20 +69,20 @@ func (l *testLog) truncate(to kafka.Offset) {
 
 func (l *testLog) reset(start kafka.Offset) { *l = testLog{start: start} }
 
-func (l *testLog) retain(from kafka.Offset) {
+func (l *testLog) deleteBefore(from kafka.Offset) {
 	l.records = l.records[from-l.start:]
 	l.start = from
 	l.cache.TruncateFromStart(from)
 }
 
-// fetchRound is one fetch of at most count records: what the follower asks, what
-// the leader answers, what the follower does (AbstractFetcherThread).
-func (l *testLog) fetchRound(leader *testLog, count int) (verdict FetchVerdict, said Divergence, from kafka.Offset) {
+// fetchRound performs one fetch of at most count records from leader and applies the response to l
+// (AbstractFetcherThread).
+func (l *testLog) fetchRound(leader *testLog, count int) (verdict FetchVerdict, divergence Divergence, from kafka.Offset) {
 	from = l.end()
-	verdict, said = leader.cache.CheckFetch(l.cache.Latest(), from, leader.start, leader.end())
+	verdict, divergence = leader.cache.CheckFetch(l.cache.Latest(), from, leader.start, leader.end())
 	switch verdict {
 	case FetchDiverges:
-		l.truncate(l.cache.TruncationOffset(said, from))
+		l.truncate(l.cache.TruncationOffset(divergence, from))
 	case FetchOutOfRange:
 		switch {
 		case leader.end() < from:
@@ -95,15 +95,15 @@ func (l *testLog) fetchRound(leader *testLog, count int) (verdict FetchVerdict, 
 			l.append(leader.records[l.end()-leader.start])
 		}
 	}
-	return verdict, said, from
+	return verdict, divergence, from
 }
 
-type epochStory struct {
+type epochScript struct {
 	cache EpochCache
 	logs  map[string]*testLog
 }
 
-func (s *epochStory) run(t *testing.T, d *datadriven.TestData) string {
+func (s *epochScript) run(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	switch d.Cmd {
 	case "cache", "assign":
@@ -118,29 +118,29 @@ func (s *epochStory) run(t *testing.T, d *datadriven.TestData) string {
 			}
 			s.cache.Assign(epoch, start)
 		}
-		return s.cache.text()
+		return s.cache.format()
 	case "truncate-end":
 		s.cache.TruncateFromEnd(kafka.Offset(kafkatest.NumberArg(t, d, "at", 0)))
-		return s.cache.text()
+		return s.cache.format()
 	case "truncate-start":
 		s.cache.TruncateFromStart(kafka.Offset(kafkatest.NumberArg(t, d, "at", 0)))
-		return s.cache.text()
+		return s.cache.format()
 	case "latest":
 		return fmt.Sprintf("%d\n", s.cache.Latest())
 	case "end-offset":
 		epoch, end := s.cache.EndOffset(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", 0)), kafka.Offset(kafkatest.NumberArg(t, d, "log-end", 0)))
 		return fmt.Sprintf("epoch %d ends at %d\n", epoch, end)
 	case "check":
-		verdict, said := s.cache.CheckFetch(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", -1)), kafka.Offset(kafkatest.NumberArg(t, d, "from", 0)),
+		verdict, divergence := s.cache.CheckFetch(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", -1)), kafka.Offset(kafkatest.NumberArg(t, d, "from", 0)),
 			kafka.Offset(kafkatest.NumberArg(t, d, "start", 0)), kafka.Offset(kafkatest.NumberArg(t, d, "log-end", 0)))
-		return verdictText(verdict, said) + "\n"
+		return formatVerdict(verdict, divergence) + "\n"
 	default:
-		return s.onLog(t, d)
+		return s.runLogCommand(t, d)
 	}
 }
 
-// onLog runs the commands on whole logs.
-func (s *epochStory) onLog(t *testing.T, d *datadriven.TestData) string {
+// runLogCommand runs the script commands that operate on whole logs.
+func (s *epochScript) runLogCommand(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	var name string
 	if d.HasArg("log") {
@@ -164,7 +164,7 @@ func (s *epochStory) onLog(t *testing.T, d *datadriven.TestData) string {
 			}
 		}
 	case "lead":
-		log.lead(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", 0)))
+		log.becomeLeader(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", 0)))
 	case "append":
 		for range kafkatest.NumberArg(t, d, "count", 1) {
 			log.append(log.epoch)
@@ -172,17 +172,17 @@ func (s *epochStory) onLog(t *testing.T, d *datadriven.TestData) string {
 	case "cut":
 		log.truncate(kafka.Offset(kafkatest.NumberArg(t, d, "to", 0)))
 	case "retain":
-		log.retain(kafka.Offset(kafkatest.NumberArg(t, d, "from", 0)))
+		log.deleteBefore(kafka.Offset(kafkatest.NumberArg(t, d, "from", 0)))
 	case "fetch":
 		return s.fetch(t, d)
 	default:
 		d.Fatalf(t, "unknown command %q", d.Cmd)
 	}
-	return log.text()
+	return log.format()
 }
 
-// fetch runs rounds until the follower has what the leader has.
-func (s *epochStory) fetch(t *testing.T, d *datadriven.TestData) string {
+// fetch runs fetch rounds until the follower has caught up with the leader.
+func (s *epochScript) fetch(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	var leaderName, followerName string
 	d.ScanArgs(t, "leader", &leaderName)
@@ -191,9 +191,9 @@ func (s *epochStory) fetch(t *testing.T, d *datadriven.TestData) string {
 	var text strings.Builder
 	for range kafkatest.NumberArg(t, d, "rounds", 10) {
 		latest := follower.cache.Latest()
-		verdict, said, from := follower.fetchRound(leader, 100)
-		fmt.Fprintf(&text, "from %d, last epoch %d: %s\n", from, latest, verdictText(verdict, said))
-		text.WriteString("  " + follower.text())
+		verdict, divergence, from := follower.fetchRound(leader, 100)
+		fmt.Fprintf(&text, "from %d, last epoch %d: %s\n", from, latest, formatVerdict(verdict, divergence))
+		text.WriteString("  " + follower.format())
 		if verdict == FetchInRange && follower.end() == leader.end() {
 			break
 		}
@@ -201,12 +201,12 @@ func (s *epochStory) fetch(t *testing.T, d *datadriven.TestData) string {
 	return text.String()
 }
 
-func verdictText(verdict FetchVerdict, said Divergence) string {
+func formatVerdict(verdict FetchVerdict, divergence Divergence) string {
 	switch verdict {
 	case FetchInRange:
 		return "served"
 	case FetchDiverges:
-		return fmt.Sprintf("diverges, epoch %d ends at %d", said.Epoch, said.End)
+		return fmt.Sprintf("diverges, epoch %d ends at %d", divergence.Epoch, divergence.End)
 	case FetchOutOfRange:
 		return "OFFSET_OUT_OF_RANGE"
 	default:
@@ -214,7 +214,7 @@ func verdictText(verdict FetchVerdict, said Divergence) string {
 	}
 }
 
-func (c *EpochCache) text() string {
+func (c *EpochCache) format() string {
 	text := ""
 	for _, e := range c.Entries {
 		text += fmt.Sprintf("%d from %d\n", e.Epoch, e.Start)
@@ -225,8 +225,8 @@ func (c *EpochCache) text() string {
 	return text
 }
 
-// text writes a log as its records, and its epochs where they say more.
-func (l *testLog) text() string {
+// format prints the log's records, and its latest epoch if that has no records yet.
+func (l *testLog) format() string {
 	text := fmt.Sprintf("%d:", l.start)
 	for i := 0; i < len(l.records); {
 		n := i

@@ -6,13 +6,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
 
-// TestAProposalNamesAnIncarnation: a follower restarts while the leader's proposal is on its way, with
-// a shorter log perhaps. The proposal still names the broker epoch from before, for which the
-// controller refuses it (KIP-903).
-func TestAProposalNamesAnIncarnation(t *testing.T) {
+// If a follower restarts, possibly with a shorter log, while the leader's proposal is in flight,
+// the proposal still carries the old broker epoch, so the controller rejects it (KIP-903).
+func TestProposalKeepsBrokerEpochAcrossFollowerRestart(t *testing.T) {
 	const before, after kafka.BrokerEpoch = 7, 8
 	l := Leader{Followers: make([]Follower, 2)}
-	l.Become(0, 0, kafka.PartitionState{ISR: kafka.ReplicaSet(0).With(0)}, 100, true)
+	l.StartEpoch(0, 0, kafka.PartitionState{ISR: kafka.ReplicaSet(0).With(0)}, 100, true)
 	f := &l.Followers[1]
 	f.OnFetch(1, 100, 100, before)
 	l.Propose(l.ISR.Committed.With(1))
@@ -20,7 +19,7 @@ func TestAProposalNamesAnIncarnation(t *testing.T) {
 	if f.ProposedEpoch != before {
 		t.Errorf("the proposal names broker epoch %d, and was made for %d", f.ProposedEpoch, before)
 	}
-	l.Rejected(Proposal{l.ISR.Pending, l.ISR.PartitionEpoch})
+	l.OnProposalRejected(Proposal{l.ISR.Pending, l.ISR.PartitionEpoch})
 	f.OnFetch(3, 100, 100, after)
 	l.Propose(l.ISR.Committed.With(1))
 	if f.ProposedEpoch != after {

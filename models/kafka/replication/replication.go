@@ -1,5 +1,5 @@
-// Package replication holds what a partition's leader and its followers know of each other:
-// the high watermark, who is in sync, where logs part, and which batches were there before.
+// Package replication implements the replication state of a partition's leader and followers: the
+// high watermark, ISR membership, log divergence and duplicate batch detection.
 package replication
 
 import (
@@ -13,32 +13,32 @@ import (
 // leader yet (UnifiedLog.UNKNOWN_OFFSET).
 const UnknownOffset kafka.Offset = -1
 
-// UnknownBrokerEpoch is the broker epoch of a follower that has not fetched from
-// this leader yet: unlike one that fetches with NoBrokerEpoch it may not join the
-// ISR (Partition.isBrokerEpochIsrEligible). It is never on the wire.
+// UnknownBrokerEpoch is the broker epoch of a follower that has not fetched from this leader yet.
+// Unlike a follower that fetches with NoBrokerEpoch, it may not join the ISR
+// (Partition.isBrokerEpochIsrEligible). It never appears in a request.
 const UnknownBrokerEpoch kafka.BrokerEpoch = -2
 
-// A Follower is what a leader knows of one follower
-// (server/.../replica/ReplicaState.java).
+// A Follower is the leader's state for one follower replica (server/.../replica/ReplicaState.java).
 type Follower struct {
-	LogEnd kafka.Offset // UnknownOffset until it fetched in this leader epoch
-	// LastCaughtUp is the last time at which the follower had the leader's
-	// whole log of that moment.
+	LogEnd kafka.Offset // UnknownOffset until the follower has fetched in this leader epoch
+	// LastCaughtUp is the last time at which the follower had the leader's entire log.
 	LastCaughtUp sim.Time
-	// LastFetch and LeaderEndAtLastFetch are the previous fetch: a later fetch
-	// from an offset at or beyond it proves that the follower was caught up then.
+	// LastFetch is the time of the previous fetch, and LeaderEndAtLastFetch the leader's log end at
+	// that time. A later fetch at or beyond that offset proves that the follower was caught up at
+	// LastFetch.
 	LastFetch            sim.Time
 	LeaderEndAtLastFetch kafka.Offset
-	// BrokerEpoch is the epoch in the follower's last fetch; NoBrokerEpoch from
-	// a process that has not registered yet, UnknownBrokerEpoch before the first.
+	// BrokerEpoch is the broker epoch in the follower's last fetch. It is NoBrokerEpoch if the
+	// process has not registered yet, and UnknownBrokerEpoch before the first fetch.
 	BrokerEpoch kafka.BrokerEpoch
-	// ProposedEpoch is the BrokerEpoch at the last proposal. A proposal that is sent again
-	// names it still (Partition.addBrokerEpochToIsr): whoever restarts meanwhile is refused.
+	// ProposedEpoch is the value of BrokerEpoch when the last ISR change was proposed. A resent
+	// proposal still carries it (Partition.addBrokerEpochToIsr), so a follower that has restarted
+	// in the meantime is rejected.
 	ProposedEpoch kafka.BrokerEpoch
 }
 
-// OnFetch records that the follower asked for offset from, and so has all
-// below it, when the leader's log ended at leaderEnd (Replica.updateFetchStateOrThrow).
+// OnFetch records a fetch at offset from, which shows that the follower has all earlier records.
+// leaderEnd is the leader's current log end (Replica.updateFetchStateOrThrow).
 func (f *Follower) OnFetch(now sim.Time, from, leaderEnd kafka.Offset, epoch kafka.BrokerEpoch) {
 	switch {
 	case from >= leaderEnd:
@@ -52,47 +52,46 @@ func (f *Follower) OnFetch(now sim.Time, from, leaderEnd kafka.Offset, epoch kaf
 	f.BrokerEpoch = epoch
 }
 
-// CaughtUp reports whether the follower counts as in sync: it has the whole
-// log, or had it at most lagTimeMax ago (ReplicaState.isCaughtUp).
-func (f *Follower) CaughtUp(now sim.Time, leaderEnd kafka.Offset, lagTimeMax time.Duration) bool {
+// IsCaughtUp reports whether the follower counts as in sync: it has the whole log, or had it at
+// most lagTimeMax ago (ReplicaState.isCaughtUp).
+func (f *Follower) IsCaughtUp(now sim.Time, leaderEnd kafka.Offset, lagTimeMax time.Duration) bool {
 	return f.LogEnd == leaderEnd || now.Sub(f.LastCaughtUp) <= lagTimeMax
 }
 
-// Reset is the state at the start of a leader epoch: a member of the ISR has a
-// fresh lagTimeMax, and a new leader knows nothing else of it. A leader that is
-// elected again, and has led all the time, keeps what it knows of the log end
-// (Partition.makeLeader, Replica.resetReplicaState).
+// Reset initializes the follower state for a new leader epoch. An ISR member gets a full lagTimeMax
+// to catch up. A new leader discards everything else, while a re-elected leader that never lost
+// leadership keeps the follower's log end (Partition.makeLeader, Replica.resetReplicaState).
 func (f *Follower) Reset(now sim.Time, leaderEnd kafka.Offset, newLeader, inISR bool) {
-	since := longAgo
+	since := neverCaughtUp
 	if inISR {
 		since = now
 	}
 	if newLeader {
 		*f = Follower{
 			LogEnd: UnknownOffset, LeaderEndAtLastFetch: UnknownOffset, BrokerEpoch: UnknownBrokerEpoch,
-			LastCaughtUp: since, LastFetch: longAgo,
+			LastCaughtUp: since, LastFetch: neverCaughtUp,
 		}
 		return
 	}
 	f.LeaderEndAtLastFetch, f.LastFetch, f.LastCaughtUp = leaderEnd, since, since
 }
 
-// longAgo stands for "never caught up": no lag time reaches back to it.
-const longAgo sim.Time = -1 << 62
+// neverCaughtUp is a time so far in the past that it exceeds any lag limit.
+const neverCaughtUp sim.Time = -1 << 62
 
-// An ISRState is the leader's view of its in-sync set: what the controller
-// committed, and what it has asked for and not heard about yet
-// (core/.../cluster/Partition.scala, PartitionState and its Pending forms).
+// An ISRState is the leader's view of its ISR: the set committed by the controller, and any
+// proposed set that is awaiting a response (core/.../cluster/Partition.scala, PartitionState and
+// its Pending forms).
 type ISRState struct {
 	Committed      kafka.ReplicaSet
-	Pending        kafka.ReplicaSet // meaningful while InFlight
+	Pending        kafka.ReplicaSet // valid only while InFlight
 	InFlight       bool
 	PartitionEpoch kafka.PartitionEpoch
 }
 
-// Maximal is the set that the high watermark waits for: the committed ISR with
-// whatever a pending expansion adds; a pending shrink counts only when it is
-// committed (Partition.scala, "maximal ISR").
+// Maximal returns the replicas that the high watermark waits for: the committed ISR plus any
+// pending additions. A pending shrink takes effect only once it is committed (Partition.scala,
+// "maximal ISR").
 func (s ISRState) Maximal() kafka.ReplicaSet {
 	if s.InFlight {
 		return s.Committed | s.Pending
@@ -112,11 +111,11 @@ type Leader struct {
 	Followers  []Follower // by replica index; the leader's own slot is unused
 }
 
-// Become starts a leader epoch (Partition.makeLeader): the HW stays what this
-// replica knew, every follower's log end is unknown to a new leader, and ISR
-// members have a fresh lag time. newLeader is false for a leader that goes on in
-// another epoch without having heard of a leader in between.
-func (l *Leader) Become(now sim.Time, self kafka.ReplicaIndex, state kafka.PartitionState, logEnd kafka.Offset, newLeader bool) {
+// StartEpoch starts a leader epoch (Partition.makeLeader). The replica keeps its high watermark, a
+// new leader treats every follower's log end as unknown, and ISR members get a fresh lag time.
+// newLeader is false if the replica stays leader in a new epoch without having seen another leader
+// in between.
+func (l *Leader) StartEpoch(now sim.Time, self kafka.ReplicaIndex, state kafka.PartitionState, logEnd kafka.Offset, newLeader bool) {
 	l.Self = self
 	l.Epoch = state.LeaderEpoch
 	l.EpochStart = logEnd
@@ -126,22 +125,20 @@ func (l *Leader) Become(now sim.Time, self kafka.ReplicaIndex, state kafka.Parti
 	}
 }
 
-// Commits says whether enough replicas are in sync: below min ISR the high watermark stands still
-// (KAFKA-15583), and a leader refuses what asks for acks=all (Partition.appendRecordsToLeader,
-// NotEnoughReplicasException).
-func (l *Leader) Commits() bool { return l.ISR.Committed.Len() >= l.MinISR }
+// HasMinISR reports whether the committed ISR has at least MinISR members. Below that, the high
+// watermark does not advance (KAFKA-15583) and the leader rejects acks=all requests
+// (Partition.appendRecordsToLeader, NotEnoughReplicasException).
+func (l *Leader) HasMinISR() bool { return l.ISR.Committed.Len() >= l.MinISR }
 
-// HighWatermark returns the HW that follows from the log ends, never lower than
-// the present one (Partition.maybeIncrementLeaderHW):
+// HighWatermark computes the high watermark from the replicas' log ends
+// (Partition.maybeIncrementLeaderHW). It never decreases, and does not advance while the committed
+// ISR is smaller than min ISR (KAFKA-15583). Otherwise it is the smallest log end among the leader,
+// the maximal ISR, and any other caught-up replica that is eligible to join the ISR.
 //
-//   - it does not move while the committed ISR is smaller than min ISR (KAFKA-15583),
-//   - it is the smallest log end over the leader, the maximal ISR, and every other
-//     replica that is caught up and could join the ISR now.
-//
-// eligible holds the replicas that could join: unfenced, not shutting down, and
+// eligible holds the replicas that may join: those that are unfenced, not shutting down, and
 // fetching with their registered broker epoch.
 func (l *Leader) HighWatermark(now sim.Time, logEnd kafka.Offset, eligible kafka.ReplicaSet, lagTimeMax time.Duration) kafka.Offset {
-	if !l.Commits() {
+	if !l.HasMinISR() {
 		return l.HW
 	}
 	maximal := l.ISR.Maximal()
@@ -155,39 +152,39 @@ func (l *Leader) HighWatermark(now sim.Time, logEnd kafka.Offset, eligible kafka
 		if f.LogEnd >= hw {
 			continue
 		}
-		if maximal.Has(index) || (eligible.Has(index) && f.CaughtUp(now, logEnd, lagTimeMax)) {
+		if maximal.Has(index) || (eligible.Has(index) && f.IsCaughtUp(now, logEnd, lagTimeMax)) {
 			hw = f.LogEnd
 		}
 	}
 	return max(hw, l.HW)
 }
 
-// OutOfSync returns the ISR members that the lag rule removes at this check
-// (Partition.getOutOfSyncReplicas); none while an AlterPartition is in flight.
-func (l *Leader) OutOfSync(now sim.Time, logEnd kafka.Offset, lagTimeMax time.Duration) kafka.ReplicaSet {
+// OutOfSyncReplicas returns the ISR members that have lagged for longer than lagTimeMax
+// (Partition.getOutOfSyncReplicas). It returns none while an AlterPartition is in flight.
+func (l *Leader) OutOfSyncReplicas(now sim.Time, logEnd kafka.Offset, lagTimeMax time.Duration) kafka.ReplicaSet {
 	if l.ISR.InFlight {
 		return 0
 	}
 	var out kafka.ReplicaSet
 	for i := range l.Followers {
 		index := kafka.ReplicaIndex(i)
-		if index != l.Self && l.ISR.Committed.Has(index) && !l.Followers[i].CaughtUp(now, logEnd, lagTimeMax) {
+		if index != l.Self && l.ISR.Committed.Has(index) && !l.Followers[i].IsCaughtUp(now, logEnd, lagTimeMax) {
 			out = out.With(index)
 		}
 	}
 	return out
 }
 
-// CanExpand reports whether follower i may be proposed for the ISR: it is not in
-// it, no proposal is in flight, and its log end has reached both the HW and the
-// start of this leader epoch (Partition.isFollowerInSync, needsExpandIsr).
-// Eligibility (unfenced, broker epoch) is the caller's to know.
+// CanExpand reports whether follower i may be proposed for the ISR: it is not a member, no proposal
+// is in flight, and its log end has reached both the high watermark and the start of this leader
+// epoch (Partition.isFollowerInSync, needsExpandIsr). The caller must check that the broker is
+// unfenced and has the right broker epoch.
 func (l *Leader) CanExpand(i kafka.ReplicaIndex) bool {
 	f := &l.Followers[i]
 	return !l.ISR.InFlight && !l.ISR.Committed.Has(i) && f.LogEnd >= l.HW && f.LogEnd >= l.EpochStart
 }
 
-// A Proposal names one request for another ISR, to match its answer.
+// A Proposal identifies one AlterPartition request, so that its response can be matched to it.
 type Proposal struct {
 	ISR            kafka.ReplicaSet
 	PartitionEpoch kafka.PartitionEpoch
@@ -202,49 +199,49 @@ func (l *Leader) Propose(isr kafka.ReplicaSet) {
 	}
 }
 
-// Proposal is the request that is in flight, if one is.
-func (l *Leader) Proposal() (Proposal, bool) {
+// PendingProposal returns the AlterPartition request in flight, or false if there is none.
+func (l *Leader) PendingProposal() (Proposal, bool) {
 	return Proposal{l.ISR.Pending, l.ISR.PartitionEpoch}, l.ISR.InFlight
 }
 
-// Awaits reports whether the answer to p still matters: metadata, a new leader
-// epoch or another proposal may have come before it (Partition.submitAlterPartition).
-func (l *Leader) Awaits(p Proposal) bool {
-	now, pending := l.Proposal()
-	return pending && now == p
+// IsAwaiting reports whether p is still the pending proposal. A metadata update, a new leader epoch
+// or another proposal may have superseded it (Partition.submitAlterPartition).
+func (l *Leader) IsAwaiting(p Proposal) bool {
+	current, pending := l.PendingProposal()
+	return pending && current == p
 }
 
-// Granted takes over the ISR that the controller answered a proposal with, and
-// reports whether it mattered. The epoch is the old one if the ISR was so already
+// OnProposalAccepted applies the ISR in the controller's response to p, and returns false if the
+// response is stale. The partition epoch is unchanged if the ISR already had that value
 // (Partition.handleAlterPartitionUpdate).
-func (l *Leader) Granted(p Proposal, isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
-	if !l.Awaits(p) || epoch < l.ISR.PartitionEpoch {
+func (l *Leader) OnProposalAccepted(p Proposal, isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
+	if !l.IsAwaiting(p) || epoch < l.ISR.PartitionEpoch {
 		return false
 	}
 	l.ISR = ISRState{Committed: isr, PartitionEpoch: epoch}
 	return true
 }
 
-// Rejected returns to the committed ISR after a refusal that says that nothing
-// was changed: INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED. After the others the
-// proposal stays pending, and with it the larger of both ISRs, until metadata
-// arrives (Partition.handleAlterPartitionError). It reports whether it mattered.
-func (l *Leader) Rejected(p Proposal) bool {
-	if !l.Awaits(p) {
+// OnProposalRejected reverts to the committed ISR after an error that guarantees that nothing
+// changed: INELIGIBLE_REPLICA or OPERATION_NOT_ATTEMPTED. After any other error the proposal, and
+// with it the maximal ISR, stays pending until metadata arrives
+// (Partition.handleAlterPartitionError). It returns false if the response is stale.
+func (l *Leader) OnProposalRejected(p Proposal) bool {
+	if !l.IsAwaiting(p) {
 		return false
 	}
 	l.ISR.InFlight, l.ISR.Pending = false, 0
 	return true
 }
 
-// Committed takes over an ISR from the metadata, unless it is older than what the
-// leader knows, and reports whether it did.
+// OnMetadataISR applies an ISR from the metadata log if its partition epoch is newer than the
+// leader's, and reports whether it did.
 //
-// Kafka also takes one of the same partition epoch, which drops a proposal that
-// was made since the answer with that epoch came; the answer is then ignored and
-// metadata brings the result some tens of milliseconds later. Here the proposal
-// stays, which is the safer of both.
-func (l *Leader) Committed(isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
+// Kafka also applies an ISR with the same partition epoch. That discards any proposal made since
+// the response with that epoch arrived; the proposal's response is then ignored, and metadata
+// delivers the result tens of milliseconds later. The model keeps the proposal, which is the safer
+// choice.
+func (l *Leader) OnMetadataISR(isr kafka.ReplicaSet, epoch kafka.PartitionEpoch) bool {
 	if epoch <= l.ISR.PartitionEpoch {
 		return false
 	}

@@ -10,9 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// naiveHW is the high watermark by its definition (Partition.maybeIncrementLeaderHW):
-// the largest offset that the leader and everybody who counts have reached.
-func naiveHW(l *Leader, now sim.Time, end kafka.Offset, eligible kafka.ReplicaSet) kafka.Offset {
+// referenceHighWatermark computes the high watermark by brute force from its definition
+// (Partition.maybeIncrementLeaderHW): the largest offset reached by the leader and every replica
+// that it must wait for.
+func referenceHighWatermark(l *Leader, now sim.Time, end kafka.Offset, eligible kafka.ReplicaSet) kafka.Offset {
 	if l.ISR.Committed.Len() < l.MinISR {
 		return l.HW
 	}
@@ -34,7 +35,7 @@ func naiveHW(l *Leader, now sim.Time, end kafka.Offset, eligible kafka.ReplicaSe
 	return l.HW
 }
 
-func TestHighWatermarkAgainstDefinition(t *testing.T) {
+func TestHighWatermarkMatchesReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 0))
 	moved := 0
 	for range 50_000 {
@@ -48,7 +49,7 @@ func TestHighWatermarkAgainstDefinition(t *testing.T) {
 			l.Followers[i] = Follower{LogEnd: kafka.Offset(r.IntN(int(end)+2)) - 1, LastCaughtUp: sim.Time(0).Add(time.Duration(r.IntN(101)) * time.Second)}
 		}
 		eligible := draw()
-		got, want := l.HighWatermark(now, end, eligible, lagTimeMax), naiveHW(&l, now, end, eligible)
+		got, want := l.HighWatermark(now, end, eligible, lagTimeMax), referenceHighWatermark(&l, now, end, eligible)
 		if got != want {
 			t.Fatalf("high watermark %d, by definition %d, of %+v, log end %d, eligible %b", got, want, l, end, eligible)
 		}
@@ -61,8 +62,8 @@ func TestHighWatermarkAgainstDefinition(t *testing.T) {
 	}
 }
 
-// agreement is the first offset at which two logs disagree, record by record.
-func agreement(a, b *testLog) kafka.Offset {
+// divergenceOffset returns the first offset at which two logs differ, comparing record by record.
+func divergenceOffset(a, b *testLog) kafka.Offset {
 	at := max(a.start, b.start)
 	for at < min(a.end(), b.end()) && a.records[at-a.start] == b.records[at-b.start] {
 		at++
@@ -70,13 +71,12 @@ func agreement(a, b *testLog) kafka.Offset {
 	return at
 }
 
-// TestTruncationAgainstRecords: logs of random leaders, who were elected without
-// regard to what they have, replicate in part and in any order. Whoever follows a
-// new leader then cuts its log exactly where the records begin to differ, before it
-// is served the first record, and ends with the leader's log.
-func TestTruncationAgainstRecords(t *testing.T) {
+// Leaders are elected at random regardless of their logs, and followers replicate partially and in
+// any order. A follower of a new leader then truncates exactly where the records start to differ,
+// before it receives any record, and ends up with the leader's log.
+func TestFollowerTruncatesAtFirstDivergentRecord(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 0))
-	cuts, most := 0, 0
+	truncations, maxRounds := 0, 0
 	for range 3000 {
 		logs := make([]*testLog, 2+r.IntN(3))
 		for i := range logs {
@@ -85,7 +85,7 @@ func TestTruncationAgainstRecords(t *testing.T) {
 		epoch := kafka.LeaderEpoch(0)
 		for range 1 + r.IntN(12) {
 			leader := logs[r.IntN(len(logs))]
-			leader.lead(epoch)
+			leader.becomeLeader(epoch)
 			epoch += 1 + kafka.LeaderEpoch(r.IntN(2))
 			for range r.IntN(6) {
 				leader.append(leader.epoch)
@@ -95,12 +95,12 @@ func TestTruncationAgainstRecords(t *testing.T) {
 			}
 		}
 		leader := logs[r.IntN(len(logs))]
-		leader.lead(epoch)
+		leader.becomeLeader(epoch)
 		for _, f := range logs {
 			if f == leader {
 				continue
 			}
-			before, want := f.end(), agreement(f, leader)
+			before, want := f.end(), divergenceOffset(f, leader)
 			rounds := 0
 			for {
 				verdict, _, _ := f.fetchRound(leader, 0)
@@ -108,32 +108,32 @@ func TestTruncationAgainstRecords(t *testing.T) {
 					break
 				}
 				if rounds++; rounds > int(epoch)+2 {
-					t.Fatalf("no end of truncations: %s after %s", f.text(), leader.text())
+					t.Fatalf("no end of truncations: %s after %s", f.format(), leader.format())
 				}
 			}
 			if f.end() != want {
-				t.Fatalf("cut to %d; the records agree up to %d: %s and %s", f.end(), want, f.text(), leader.text())
+				t.Fatalf("cut to %d; the records agree up to %d: %s and %s", f.end(), want, f.format(), leader.format())
 			}
 			if f.end() < before {
-				cuts++
+				truncations++
 			}
-			most = max(most, rounds)
+			maxRounds = max(maxRounds, rounds)
 			f.fetchRound(leader, len(leader.records))
 			if !slices.Equal(f.records, leader.records) {
-				t.Fatalf("%s follows %s", f.text(), leader.text())
+				t.Fatalf("%s follows %s", f.format(), leader.format())
 			}
 		}
 	}
-	if cuts < 500 || most < 3 {
-		t.Fatalf("%d cuts, at most %d rounds: the histories are too tame", cuts, most)
+	if truncations < 500 || maxRounds < 3 {
+		t.Fatalf("%d cuts, at most %d rounds: the histories are too tame", truncations, maxRounds)
 	}
 }
 
-// TestTruncationWithDeletedStarts is the same with logs whose old records have been
-// deleted: what both have agrees in the end, and the follower ends with the leader.
-func TestTruncationWithDeletedStarts(t *testing.T) {
+// After random unclean elections and deletions of old records, the follower still reaches the
+// leader's log end, and the records that both logs hold are identical.
+func TestFollowerConvergesAfterRetentionDeletesRecords(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 0))
-	refused := 0
+	outOfRange := 0
 	for range 3000 {
 		a, b := &testLog{}, &testLog{}
 		epoch := kafka.LeaderEpoch(0)
@@ -142,7 +142,7 @@ func TestTruncationWithDeletedStarts(t *testing.T) {
 			if r.IntN(2) == 0 {
 				leader, follower = b, a
 			}
-			leader.lead(epoch)
+			leader.becomeLeader(epoch)
 			epoch++
 			for range r.IntN(6) {
 				leader.append(leader.epoch)
@@ -151,66 +151,65 @@ func TestTruncationWithDeletedStarts(t *testing.T) {
 				}
 			}
 			if n := len(leader.records); n > 0 && r.IntN(2) == 0 {
-				leader.retain(leader.start + kafka.Offset(r.IntN(n)))
+				leader.deleteBefore(leader.start + kafka.Offset(r.IntN(n)))
 			}
 		}
-		a.lead(epoch)
+		a.becomeLeader(epoch)
 		for rounds := 0; ; rounds++ {
 			verdict, _, _ := b.fetchRound(a, 5)
 			if verdict == FetchOutOfRange {
-				refused++
+				outOfRange++
 			}
 			if verdict == FetchInRange && b.end() == a.end() {
 				break
 			}
 			if rounds > 100 {
-				t.Fatalf("%s never gets to %s", b.text(), a.text())
+				t.Fatalf("%s never gets to %s", b.format(), a.format())
 			}
 		}
-		if agreement(a, b) != a.end() {
-			t.Fatalf("%s follows %s", b.text(), a.text())
+		if divergenceOffset(a, b) != a.end() {
+			t.Fatalf("%s follows %s", b.format(), a.format())
 		}
 	}
-	if refused < 100 {
-		t.Fatalf("only %d positions were out of range", refused)
+	if outOfRange < 100 {
+		t.Fatalf("only %d positions were out of range", outOfRange)
 	}
 }
 
-// testCluster is a partition of three replicas with a controller that decides at
-// once, whose requests and metadata take their time.
+// testCluster simulates a partition with three replicas. Its controller decides instantly, but
+// requests and metadata are delayed.
 type testCluster struct {
-	r         *rand.Rand
-	now       sim.Time
-	logs      [3]*testLog
-	hw        [3]kafka.Offset
-	leader    Leader
-	led       bool
-	isr       kafka.ReplicaSet
-	epoch     kafka.LeaderEpoch
-	partition kafka.PartitionEpoch
-	committed []kafka.LeaderEpoch // every record that was ever below a high watermark
+	random         *rand.Rand
+	now            sim.Time
+	logs           [3]*testLog
+	hw             [3]kafka.Offset
+	leader         Leader
+	hasHadLeader   bool
+	isr            kafka.ReplicaSet
+	leaderEpoch    kafka.LeaderEpoch
+	partitionEpoch kafka.PartitionEpoch
+	committed      []kafka.LeaderEpoch // every record that was ever below a high watermark
 }
 
-// TestCommittedRecordsSurvive: with clean elections from the ISR, and logs that are
-// lost by nobody, no record that was once below a high watermark is ever missing from
-// a later leader's log (TLA+: LeaderCompleteness), whatever the order of fetches, ISR
-// changes, appends and elections.
-func TestCommittedRecordsSurvive(t *testing.T) {
+// With clean elections from the ISR and no lost logs, every record that was ever below a high
+// watermark is in every later leader's log (TLA+: LeaderCompleteness), for any order of fetches,
+// ISR changes, appends and elections.
+func TestCommittedRecordsSurviveCleanElections(t *testing.T) {
 	total, elections := 0, 0
 	for seed := range uint64(300) {
-		c := &testCluster{r: rand.New(rand.NewPCG(4, seed)), isr: kafka.AllReplicas(3)}
+		c := &testCluster{random: rand.New(rand.NewPCG(4, seed)), isr: kafka.AllReplicas(3)}
 		for i := range c.logs {
 			c.logs[i] = &testLog{}
 		}
 		c.leader.Followers = make([]Follower, 3)
 		c.elect(0)
 		for range 400 {
-			c.now = c.now.Add(time.Duration(c.r.IntN(4000)) * time.Millisecond)
+			c.now = c.now.Add(time.Duration(c.random.IntN(4000)) * time.Millisecond)
 			if c.step() {
 				elections++
 			}
 			if lead := c.logs[c.leader.Self].records; len(lead) < len(c.committed) || !slices.Equal(lead[:len(c.committed)], c.committed) {
-				t.Fatalf("seed %d: leader %d has %s, committed is %v", seed, c.leader.Self, c.logs[c.leader.Self].text(), c.committed)
+				t.Fatalf("seed %d: leader %d has %s, committed is %v", seed, c.leader.Self, c.logs[c.leader.Self].format(), c.committed)
 			}
 		}
 		total += len(c.committed)
@@ -220,14 +219,14 @@ func TestCommittedRecordsSurvive(t *testing.T) {
 	}
 }
 
-// step does one thing, and reports an election.
+// step performs one random action and reports whether it was an election.
 func (c *testCluster) step() bool {
 	self := c.leader.Self
 	log := c.logs[self]
-	switch c.r.IntN(10) {
+	switch c.random.IntN(10) {
 	case 0:
 		for {
-			if i := kafka.ReplicaIndex(c.r.IntN(3)); c.isr.Has(i) {
+			if i := kafka.ReplicaIndex(c.random.IntN(3)); c.isr.Has(i) {
 				c.elect(i)
 				return true
 			}
@@ -235,21 +234,21 @@ func (c *testCluster) step() bool {
 	case 1, 2:
 		log.append(log.epoch)
 	case 3:
-		if out := c.leader.OutOfSync(c.now, log.end(), lagTimeMax); out != 0 {
+		if out := c.leader.OutOfSyncReplicas(c.now, log.end(), lagTimeMax); out != 0 {
 			c.leader.Propose(c.isr &^ out)
 		}
 	case 4:
-		if p, pending := c.leader.Proposal(); pending {
+		if p, pending := c.leader.PendingProposal(); pending {
 			c.isr = p.ISR
-			c.partition++
-			c.leader.Granted(p, c.isr, c.partition)
+			c.partitionEpoch++
+			c.leader.OnProposalAccepted(p, c.isr, c.partitionEpoch)
 		}
 	default:
-		i := kafka.ReplicaIndex(c.r.IntN(3))
+		i := kafka.ReplicaIndex(c.random.IntN(3))
 		if i == self {
 			break
 		}
-		if verdict, _, from := c.logs[i].fetchRound(log, c.r.IntN(3)); verdict == FetchInRange {
+		if verdict, _, from := c.logs[i].fetchRound(log, c.random.IntN(3)); verdict == FetchInRange {
 			c.leader.Followers[i].OnFetch(c.now, from, log.end(), kafka.NoBrokerEpoch)
 			c.hw[i] = min(c.leader.HW, c.logs[i].end())
 			if c.leader.CanExpand(i) {
@@ -257,22 +256,22 @@ func (c *testCluster) step() bool {
 			}
 		}
 	}
-	c.moveHW()
+	c.updateHighWatermark()
 	return false
 }
 
 func (c *testCluster) elect(i kafka.ReplicaIndex) {
-	c.epoch++
-	c.partition++
-	again := c.led && c.leader.Self == i
+	c.leaderEpoch++
+	c.partitionEpoch++
+	reelected := c.hasHadLeader && c.leader.Self == i
 	c.hw[c.leader.Self] = c.leader.HW
-	c.leader.HW, c.leader.MinISR, c.led = c.hw[i], 2, true
-	c.logs[i].lead(c.epoch)
-	c.leader.Become(c.now, i, kafka.PartitionState{ISR: c.isr, LeaderEpoch: c.epoch, PartitionEpoch: c.partition}, c.logs[i].end(), !again)
-	c.moveHW()
+	c.leader.HW, c.leader.MinISR, c.hasHadLeader = c.hw[i], 2, true
+	c.logs[i].becomeLeader(c.leaderEpoch)
+	c.leader.StartEpoch(c.now, i, kafka.PartitionState{ISR: c.isr, LeaderEpoch: c.leaderEpoch, PartitionEpoch: c.partitionEpoch}, c.logs[i].end(), !reelected)
+	c.updateHighWatermark()
 }
 
-func (c *testCluster) moveHW() {
+func (c *testCluster) updateHighWatermark() {
 	log := c.logs[c.leader.Self]
 	c.leader.HW = c.leader.HighWatermark(c.now, log.end(), kafka.AllReplicas(3), lagTimeMax)
 	if n := int(c.leader.HW); n > len(c.committed) {

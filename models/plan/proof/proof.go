@@ -1,4 +1,5 @@
-// Package proof says whether a planned cluster holds in simulated days, and what became there of what was planned.
+// Package proof verifies a planned cluster by simulating days of its load, and compares the
+// simulated figures with the planned ones.
 package proof
 
 import (
@@ -11,99 +12,103 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A Proof is the days that a planned cluster has had.
-type Proof struct {
-	Plan   plan.Plan
-	Set    *result.Set
-	Failed string // why it does not hold; "": it does
-	Stuck  bool   // more brokers do not help
-	// Before are the smaller clusters of the same machine that did not hold.
-	Before []string
+// A Verification holds the simulation results of a planned cluster.
+type Verification struct {
+	Plan               plan.Plan
+	Results            *result.Set
+	FailureReason      string // why the plan failed; empty if it passed
+	ScalingDoesNotHelp bool   // the plan failed, and adding brokers does not fix it
+	// EarlierFailures describes the smaller clusters of the same instance type that failed.
+	EarlierFailures []string
 }
 
-// Name is what a planned cluster is called: 9 m7g.xlarge.
-func Name(p *plan.Plan) string { return fmt.Sprintf("%d %s", p.Brokers, p.Machine.Name) }
+// PlanName returns the display name of a planned cluster, such as "9 m7g.xlarge".
+func PlanName(p *plan.Plan) string { return fmt.Sprintf("%d %s", p.Brokers, p.Machine.Name) }
 
-// Find runs a plan through a day, and larger ones until one holds or there were so many tries. The day's objectives
-// are judged. Nobody has to buy brokers that do not help: then the smallest cluster is left, and said what it misses.
-// Where a day breaks off, the last cluster that had its own is returned with the error; it has a Set if there is one.
-func Find(p plan.Plan, tries int, day func(*plan.Plan) (*result.Set, error), larger func(*plan.Plan) plan.Plan) (Proof, error) {
-	var first, last Proof
+// FindPassingPlan simulates a plan, and then up to tries larger ones, until one meets its
+// objectives. simulate must return results with evaluated objectives. If adding brokers does not
+// help, FindPassingPlan returns the smallest cluster with the reason for its failure. If a
+// simulation fails, it returns the error with the last completed verification, whose Results are
+// nil if there was none.
+func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.Set, error), larger func(*plan.Plan) plan.Plan) (Verification, error) {
+	var first, last Verification
 	for {
-		set, err := day(&p)
+		set, err := simulate(&p)
 		if err != nil {
 			return last, err
 		}
-		done := Proof{Plan: p, Set: set, Failed: Failure(set)}
-		if last.Set != nil {
-			done.Before = append(slices.Clone(last.Before), Name(&last.Plan)+": "+last.Failed)
+		current := Verification{Plan: p, Results: set, FailureReason: DescribeFailure(set)}
+		if last.Results != nil {
+			current.EarlierFailures = append(slices.Clone(last.EarlierFailures), PlanName(&last.Plan)+": "+last.FailureReason)
 		}
-		switch o := missed(set); {
-		case done.Failed == "":
-			return done, nil
-		case o != nil && bySettings(o) && !set.Overloaded():
-			return done.stuck("settings decide that (acks, min.insync.replicas), and not how many brokers there are"), nil
-		case last.Set != nil && !nearer(last.Set, set):
-			return last.stuck("more brokers do not help"), nil
-		case len(done.Before) == tries && tries > 0 && !set.Overloaded():
-			return first.stuck(fmt.Sprintf("%d do not hold either", p.Brokers)), nil
-		case len(done.Before) == tries:
-			return done, nil
+		switch o := firstFailedObjective(set); {
+		case current.FailureReason == "":
+			return current, nil
+		case o != nil && dependsOnlyOnSettings(o) && !set.Overloaded():
+			return current.markUnfixable("settings decide that (acks, min.insync.replicas), and not how many brokers there are"), nil
+		case last.Results != nil && !isCloserToObjective(last.Results, set):
+			return last.markUnfixable("more brokers do not help"), nil
+		case len(current.EarlierFailures) == tries && tries > 0 && !set.Overloaded():
+			return first.markUnfixable(fmt.Sprintf("%d do not hold either", p.Brokers)), nil
+		case len(current.EarlierFailures) == tries:
+			return current, nil
 		}
-		if last = done; first.Set == nil {
-			first = done
+		if last = current; first.Results == nil {
+			first = current
 		}
 		p = larger(&p)
 	}
 }
 
-// stuck is the proof of a cluster that more brokers do not mend.
-func (x Proof) stuck(why string) Proof {
-	x.Failed, x.Stuck = x.Failed+"; "+why, true
+// markUnfixable returns the verification marked as a failure that more brokers do not fix.
+func (x Verification) markUnfixable(reason string) Verification {
+	x.FailureReason, x.ScalingDoesNotHelp = x.FailureReason+"; "+reason, true
 	return x
 }
 
-// Best is the first that holds, unless another one has become surely cheaper.
-func Best(all []Proof) int {
+// BestIndex returns the index of the first passing plan, unless another passing plan is clearly
+// cheaper.
+func BestIndex(all []Verification) int {
 	best := 0
 	for i := range all {
-		if x, b := &all[i], &all[best]; x.Failed == "" && (b.Failed != "" || x.Plan.Cost.Total()*plan.Alike < b.Plan.Cost.Total()) {
+		if x, b := &all[i], &all[best]; x.FailureReason == "" && (b.FailureReason != "" || x.Plan.Cost.Total()*plan.PriceTolerance < b.Plan.Cost.Total()) {
 			best = i
 		}
 	}
 	return best
 }
 
-// bySettings says whether an objective asks for what settings keep, however many brokers there are: that what was
-// acknowledged is not lost.
-func bySettings(o *result.ObjectiveResult) bool {
+// dependsOnlyOnSettings reports whether an objective concerns the loss of acknowledged records,
+// which depends on settings and not on the number of brokers.
+func dependsOnlyOnSettings(o *result.ObjectiveResult) bool {
 	name, _ := result.SplitName(o.Metric)
 	return slices.Contains([]string{"records.lost.acked", "records.lost.unconfirmed", "records.truncated", "loss.bound.acked", "loss.probability", "durability.acked", "durability.acked.nines"}, name)
 }
 
-// nearer says whether the larger of two clusters that fail is nearer to what must hold, by a
-// twentieth at least of what is missing.
-func nearer(smaller, larger *result.Set) bool {
-	was, is := missed(smaller), missed(larger)
+// isCloserToObjective reports whether the larger of two failing clusters has reduced the gap to the
+// failed objective by at least 5 %.
+func isCloserToObjective(smaller, larger *result.Set) bool {
+	was, is := firstFailedObjective(smaller), firstFailedObjective(larger)
 	if was == nil || is == nil || was.Expression != is.Expression {
 		return true
 	}
 	return math.Abs(is.Observed-is.Limit) < 0.95*math.Abs(was.Observed-was.Limit)
 }
 
-// Failure is what keeps a day from being one that a plan may have.
-func Failure(set *result.Set) string {
-	if i := slices.IndexFunc(set.Warnings, result.IsOverload); i >= 0 {
+// DescribeFailure returns why the results are unacceptable for a plan, or "" if they are
+// acceptable.
+func DescribeFailure(set *result.Set) string {
+	if i := slices.IndexFunc(set.Warnings, result.IsOverloadWarning); i >= 0 {
 		return set.Warnings[i]
 	}
-	if o := missed(set); o != nil {
-		return fmt.Sprintf("%s, and it was %s", o.Expression, result.Quantity(o.Observed, o.Unit))
+	if o := firstFailedObjective(set); o != nil {
+		return fmt.Sprintf("%s, and it was %s", o.Expression, result.FormatQuantity(o.Observed, o.Unit))
 	}
 	return ""
 }
 
-// missed is the first objective that fails.
-func missed(set *result.Set) *result.ObjectiveResult {
+// firstFailedObjective returns the first objective that failed, or nil if none did.
+func firstFailedObjective(set *result.Set) *result.ObjectiveResult {
 	for i := range set.Objectives {
 		if set.Objectives[i].Verdict == result.Fail {
 			return &set.Objectives[i]
@@ -112,45 +117,47 @@ func missed(set *result.Set) *result.ObjectiveResult {
 	return nil
 }
 
-// PlannedOut is how much of its network a broker was planned to send with while something is away.
-func (x *Proof) PlannedOut(d *plan.Demand) float64 {
-	for _, u := range x.Plan.Uses {
-		if u.Resource == plan.NetworkOut && u.State == d.Survives {
-			return u.Share()
+// PlannedEgressUtilization returns the planned utilization of a broker's outgoing network during
+// the tolerated outage.
+func (x *Verification) PlannedEgressUtilization(d *plan.Demand) float64 {
+	for _, u := range x.Plan.Usages {
+		if u.Resource == plan.NetworkOut && u.State == d.ToleratedFailure {
+			return u.Utilization()
 		}
 	}
 	return math.NaN()
 }
 
-// SimulatedOut is the most that a broker has sent while something was away, on average over
-// the days, as a share of its network.
-func (x *Proof) SimulatedOut(d *plan.Demand) float64 {
-	from, to := d.Lost()
-	grid, most := x.Set.Grid, math.NaN()
+// SimulatedEgressUtilization returns the highest utilization of any broker's outgoing network
+// during the simulated outage, using the mean over all runs.
+func (x *Verification) SimulatedEgressUtilization(d *plan.Demand) float64 {
+	from, to := d.OutageWindow()
+	grid, most := x.Results.Grid, math.NaN()
 	for b := 1; b <= x.Plan.Brokers; b++ {
-		line, found := x.Set.SeriesNamed(fmt.Sprintf("network.out{broker=%d}", b))
+		series, found := x.Results.SeriesByName(fmt.Sprintf("network.out{broker=%d}", b))
 		if !found {
 			return most
 		}
-		for i, v := range line.Mean {
+		for i, v := range series.Mean {
 			if at := grid.Start + grid.Step*time.Duration(i); at > from && at < to && !(v <= most) {
 				most = v
 			}
 		}
 	}
-	broker := x.Plan.Broker()
-	return most / float64(broker.Network)
+	broker := x.Plan.BrokerCapacity()
+	return most / float64(broker.NetworkRate)
 }
 
-// LevelAgain is how many seconds after the return of what was away no partition lacks a copy.
-func (x *Proof) LevelAgain(d *plan.Demand) float64 {
-	_, to := d.Lost()
-	line, found := x.Set.SeriesNamed("under_replicated")
+// ResyncSeconds returns the number of seconds from the end of the outage until no partition is
+// under-replicated.
+func (x *Verification) ResyncSeconds(d *plan.Demand) float64 {
+	_, to := d.OutageWindow()
+	series, found := x.Results.SeriesByName("under_replicated")
 	if !found {
 		return math.NaN()
 	}
-	grid := x.Set.Grid
-	for i, v := range line.Mean {
+	grid := x.Results.Grid
+	for i, v := range series.Mean {
 		if at := grid.Start + grid.Step*time.Duration(i); at >= to && v == 0 {
 			return (at - to).Seconds()
 		}
@@ -158,11 +165,12 @@ func (x *Proof) LevelAgain(d *plan.Demand) float64 {
 	return math.NaN()
 }
 
-// Consumers is what a month of the simulated ones costs, by the price of an hour of one and the length of the days.
-func (x *Proof) Consumers(hour float64, length time.Duration) float64 {
-	m, found := x.Set.Metric("consumers.time")
+// MonthlyConsumerCost returns the monthly cost of the simulated consumers, given the hourly price
+// of one consumer and the simulated duration.
+func (x *Verification) MonthlyConsumerCost(hourlyPrice float64, length time.Duration) float64 {
+	m, found := x.Results.Metric("consumers.time")
 	if !found {
 		return 0
 	}
-	return m.Mean / length.Seconds() * 30 * 24 * hour
+	return m.Mean / length.Seconds() * 30 * 24 * hourlyPrice
 }

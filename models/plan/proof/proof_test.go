@@ -9,16 +9,17 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// TestBrokersAreBoughtForWhatTheyMend and for nothing else: not for records that are lost because producers do not
-// wait for replicas, for a lag that stays as long, nor for one that gets shorter and is still too long in the end.
-func TestBrokersAreBoughtForWhatTheyMend(t *testing.T) {
+// TestBrokersAreAddedOnlyIfTheyFixTheFailure checks that no brokers are added for records lost
+// because producers do not wait for replicas, for lag that does not improve, or for lag that
+// improves but never meets the objective.
+func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, metric string
-		observed     func(brokers float64) float64 // at most 1 is right
+		observed     func(brokers float64) float64 // the objective passes if the value is at most 1
 		warning      string
 		want         int
-		says         string // "": the plan holds
+		wantReason   string // empty if the plan must pass
 	}{
 		{"mended", "lag.time", func(n float64) float64 { return 16 / (n * n) }, "", 4, ""},
 		{"settings", "records.lost.acked", func(n float64) float64 { return 16 / (n * n) }, "", 3, "settings decide that"},
@@ -27,7 +28,7 @@ func TestBrokersAreBoughtForWhatTheyMend(t *testing.T) {
 		{"client time-outs", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "", 3, "5 do not hold either"},
 		{"too small by far", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "3 brokers get more than their disk can do", 5, "get more than"},
 	} {
-		day := func(p *plan.Plan) (*result.Set, error) {
+		simulate := func(p *plan.Plan) (*result.Set, error) {
 			o := result.ObjectiveResult{Expression: c.metric, Metric: c.metric, Observed: c.observed(float64(p.Brokers)), Limit: 1}
 			if o.Observed > o.Limit {
 				o.Verdict = result.Fail
@@ -39,9 +40,9 @@ func TestBrokersAreBoughtForWhatTheyMend(t *testing.T) {
 			return set, nil
 		}
 		larger := func(p *plan.Plan) plan.Plan { return plan.Plan{Brokers: p.Brokers + 1, Machine: p.Machine} }
-		found, err := proof.Find(plan.Plan{Brokers: 3, Machine: &plan.Machine{Name: "m7g.large"}}, 2, day, larger)
-		if err != nil || found.Plan.Brokers != c.want || !strings.Contains(found.Failed, c.says) || (found.Failed == "") != (c.says == "") {
-			t.Errorf("%s: %d brokers are left (%v), want %d: %q", c.name, found.Plan.Brokers, err, c.want, found.Failed)
+		found, err := proof.FindPassingPlan(plan.Plan{Brokers: 3, Machine: &plan.Machine{Name: "m7g.large"}}, 2, simulate, larger)
+		if err != nil || found.Plan.Brokers != c.want || !strings.Contains(found.FailureReason, c.wantReason) || (found.FailureReason == "") != (c.wantReason == "") {
+			t.Errorf("%s: %d brokers are left (%v), want %d: %q", c.name, found.Plan.Brokers, err, c.want, found.FailureReason)
 		}
 	}
 }

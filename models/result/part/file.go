@@ -14,65 +14,66 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A file is the JSON of a part. Its first members say to people and scripts what it is; Data has
-// everything: the Run, the names of what is observed, each replication, and the incidents, packed.
-type file struct {
+// partFile is the JSON form of a part. The leading members describe the part for people and
+// scripts. Data holds the content as gzipped gob values: the Run, the metric names, each
+// replication, and the incidents.
+type partFile struct {
 	Format       int    `json:"part"`
 	Version      string `json:"version"`
-	Plane        string `json:"plane"`
+	Model        string `json:"plane"`
 	Scenario     string `json:"scenario"`
 	SpecSHA256   string `json:"spec_sha256"`
 	Seed         uint64 `json:"seed"`
 	First        int    `json:"first"`
 	Last         int    `json:"last"`
-	Replications int    `json:"replications"` // that it has: fewer than from first to last if it is partial
+	Replications int    `json:"replications"` // number of stored replications; less than the span's length if Partial is set
 	Partial      bool   `json:"partial,omitempty"`
-	Command      string `json:"command"` // that makes a part of this run, but for --part and --json
-	Checksum     uint32 `json:"crc32"`   // of Data
+	Command      string `json:"command"` // command that produces a part of this run, without --part and --json
+	Checksum     uint32 `json:"crc32"`   // CRC-32 of Data
 	Data         []byte `json:"data"`
 }
 
-// A Recorder packs the replications of a part.
+// A Recorder encodes the replications of a part and writes the part file.
 type Recorder struct {
-	Incidents []result.Incident // that a day has bought, once all replications are there
+	Incidents []result.Incident // incidents that the flow model sampled; set after all replications are added
 
-	run    Run
-	span   Span
-	done   int
-	names  []string // of what the first replication observed
-	packed bytes.Buffer
-	zip    *gzip.Writer
-	values *gob.Encoder
+	run        Run
+	span       Span
+	count      int
+	names      []string // observation and series names of the first replication
+	compressed bytes.Buffer
+	gzipWriter *gzip.Writer
+	encoder    *gob.Encoder
 }
 
-// NewRecorder begins a part.
+// NewRecorder returns a Recorder for the given span of a run's replications.
 func NewRecorder(run Run, span Span) (*Recorder, error) {
 	r := &Recorder{run: run, span: span}
-	r.zip = gzip.NewWriter(&r.packed)
-	r.values = gob.NewEncoder(r.zip)
-	return r, r.pack(&r.run)
+	r.gzipWriter = gzip.NewWriter(&r.compressed)
+	r.encoder = gob.NewEncoder(r.gzipWriter)
+	return r, r.encode(&r.run)
 }
 
-func (r *Recorder) pack(value any) error {
-	if err := r.values.Encode(value); err != nil {
+func (r *Recorder) encode(value any) error {
+	if err := r.encoder.Encode(value); err != nil {
 		return fmt.Errorf("packing a part: %w", err)
 	}
 	return nil
 }
 
-// Done is how many replications it has.
-func (r *Recorder) Done() int { return r.done }
+// Count returns the number of replications added so far.
+func (r *Recorder) Count() int { return r.count }
 
-// Add takes the next replication. It refuses what no result would take for its own sake: records
-// that are not conserved, and other observations than the first one's.
+// Add encodes the next replication. Like result.Builder, it returns an error if records are not
+// conserved or if the observations differ from those of the first replication.
 func (r *Recorder) Add(next result.Replication) error {
-	if err := result.Conserved(next); err != nil {
+	if err := result.CheckConservation(next); err != nil {
 		return err
 	}
-	names := namesOf(&next)
-	if r.done == 0 {
+	names := metricNames(&next)
+	if r.count == 0 {
 		r.names = names
-		if err := r.pack(names); err != nil {
+		if err := r.encode(names); err != nil {
 			return err
 		}
 	}
@@ -80,38 +81,39 @@ func (r *Recorder) Add(next result.Replication) error {
 		return fmt.Errorf("run %d observed something else than the first", next.Index+1)
 	}
 	if next.Index > 0 {
-		next.Decisions, next.Operator = nil, nil // a result has those of its first replication
+		next.Decisions, next.Operator = nil, nil // a result keeps these only for its first replication
 	}
-	rename(&next, make([]string, len(names)))
-	r.done++
-	return r.pack(&next)
+	setNames(&next, make([]string, len(names)))
+	r.count++
+	return r.encode(&next)
 }
 
-// Write ends the part and writes it. command is what makes a part of the same run, without
-// --part and --json.
-func (r *Recorder) Write(to io.Writer, command string) error {
-	if err := r.pack(r.Incidents); err != nil {
+// Write finishes the part and writes it to w. command is the command line that produces a part of
+// the same run, without --part and --json.
+func (r *Recorder) Write(w io.Writer, command string) error {
+	if err := r.encode(r.Incidents); err != nil {
 		return err
 	}
-	if err := r.zip.Close(); err != nil {
+	if err := r.gzipWriter.Close(); err != nil {
 		return fmt.Errorf("packing a part: %w", err)
 	}
 	h := &r.run.Header
-	encoder := json.NewEncoder(to)
+	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(&file{
-		Format: Format, Version: h.Version, Plane: h.Plane, Scenario: h.Scenario, SpecSHA256: h.SpecSHA256, Seed: h.Seed,
-		First: r.span.First, Last: r.span.Last, Replications: r.done, Partial: r.done < r.span.Count(), Command: command,
-		Checksum: crc32.ChecksumIEEE(r.packed.Bytes()), Data: r.packed.Bytes(),
+	if err := encoder.Encode(&partFile{
+		Format: FormatVersion, Version: h.Version, Model: h.Plane, Scenario: h.Scenario, SpecSHA256: h.SpecSHA256, Seed: h.Seed,
+		First: r.span.First, Last: r.span.Last, Replications: r.count, Partial: r.count < r.span.Count(), Command: command,
+		Checksum: crc32.ChecksumIEEE(r.compressed.Bytes()), Data: r.compressed.Bytes(),
 	}); err != nil {
 		return fmt.Errorf("writing a part: %w", err)
 	}
 	return nil
 }
 
-// namesOf are the names of a replication's observations, then those of its series.
-func namesOf(r *result.Replication) []string {
+// metricNames returns the names of a replication's observations, followed by the names of its
+// series.
+func metricNames(r *result.Replication) []string {
 	names := make([]string, 0, len(r.Observations)+len(r.Series))
 	for i := range r.Observations {
 		names = append(names, r.Observations[i].Name)
@@ -122,8 +124,9 @@ func namesOf(r *result.Replication) []string {
 	return names
 }
 
-// rename gives them other ones, as many as there are. Whoever shares them keeps theirs.
-func rename(r *result.Replication, names []string) {
+// setNames replaces the names of a replication's observations and series, in the order of
+// metricNames. It copies both slices first, so other holders of them are unaffected.
+func setNames(r *result.Replication, names []string) {
 	r.Observations, r.Series = slices.Clone(r.Observations), slices.Clone(r.Series)
 	for i := range r.Observations {
 		r.Observations[i].Name = names[i]
@@ -133,75 +136,75 @@ func rename(r *result.Replication, names []string) {
 	}
 }
 
-// A Part is one that was read.
+// A Part is a part file that has been read.
 type Part struct {
-	Name    string // of its file
-	Run     Run
-	Span    Span
-	Command string
-	done    int
-	data    []byte
+	Name          string // file name
+	Run           Run
+	Span          Span
+	Command       string
+	completedRuns int
+	data          []byte
 }
 
-// errDamaged is what becomes of a part whose packed data is not what was written.
+// errDamaged is returned for a part file whose content is corrupt.
 var errDamaged = errors.New("the part is damaged; copy it again, or run it again")
 
-// Read reads a part. Name is that of its file, for messages.
+// Read parses the content of a part file. name is the file name, which is used in error messages.
 func Read(name string, text []byte) (*Part, error) {
-	var f file
+	var f partFile
 	err := json.Unmarshal(text, &f)
-	syntax, wrong := errors.AsType[*json.SyntaxError](err)
+	syntaxErr, isSyntaxError := errors.AsType[*json.SyntaxError](err)
 	switch {
-	case wrong && syntax.Offset >= int64(len(text)):
+	case isSyntaxError && syntaxErr.Offset >= int64(len(text)):
 		return nil, errors.New("the end of the file is missing; copy it again, or run the part again")
-	case f.Format > Format:
-		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim", f.Format, Format)
+	case f.Format > FormatVersion:
+		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim", f.Format, FormatVersion)
 	case f.Format < 1:
 		return nil, errors.New("this is no part of a run; `kafkasim run FILE --part FIRST..LAST --json PART.json` writes one")
 	case err != nil, f.First < 1, f.Last < f.First, f.Replications < 1, f.Replications > f.Last-f.First+1, f.Checksum != crc32.ChecksumIEEE(f.Data):
 		return nil, errDamaged
 	}
-	p := &Part{Name: name, Span: Span{f.First, f.Last}, Command: f.Command, done: f.Replications, data: f.Data}
-	_, err = p.open()
+	p := &Part{Name: name, Span: Span{f.First, f.Last}, Command: f.Command, completedRuns: f.Replications, data: f.Data}
+	_, err = p.openDecoder()
 	return p, err
 }
 
-// open unpacks the Run; the values behind it follow.
-func (p *Part) open() (*gob.Decoder, error) {
-	zip, err := gzip.NewReader(bytes.NewReader(p.data))
+// openDecoder decodes p.Run and returns a decoder that is positioned at the values after it.
+func (p *Part) openDecoder() (*gob.Decoder, error) {
+	gzipReader, err := gzip.NewReader(bytes.NewReader(p.data))
 	if err != nil {
 		return nil, errDamaged
 	}
-	values := gob.NewDecoder(zip)
+	decoder := gob.NewDecoder(gzipReader)
 	p.Run = Run{}
-	if err := values.Decode(&p.Run); err != nil {
+	if err := decoder.Decode(&p.Run); err != nil {
 		return nil, errDamaged
 	}
-	return values, nil
+	return decoder, nil
 }
 
-// replay shows each replication to take, in order, and returns the incidents.
-func (p *Part) replay(take func(result.Replication) error) ([]result.Incident, error) {
-	values, err := p.open()
+// replay decodes each replication in order and passes it to add. It returns the part's incidents.
+func (p *Part) replay(add func(result.Replication) error) ([]result.Incident, error) {
+	decoder, err := p.openDecoder()
 	if err != nil {
 		return nil, err
 	}
 	var names []string
-	if values.Decode(&names) != nil {
+	if decoder.Decode(&names) != nil {
 		return nil, errDamaged
 	}
-	for range p.done {
+	for range p.completedRuns {
 		var r result.Replication
-		if values.Decode(&r) != nil || len(r.Observations)+len(r.Series) != len(names) {
+		if decoder.Decode(&r) != nil || len(r.Observations)+len(r.Series) != len(names) {
 			return nil, errDamaged
 		}
-		rename(&r, names)
-		if err := take(r); err != nil {
+		setNames(&r, names)
+		if err := add(r); err != nil {
 			return nil, err
 		}
 	}
 	var incidents []result.Incident
-	if values.Decode(&incidents) != nil {
+	if decoder.Decode(&incidents) != nil {
 		return nil, errDamaged
 	}
 	return incidents, nil

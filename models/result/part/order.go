@@ -7,16 +7,16 @@ import (
 	"slices"
 )
 
-// Order returns parts in the order of their replications, or everything that keeps them from
-// being one whole run, each with what to do.
-func Order(parts []*Part) ([]*Part, error) {
+// SortAndValidate returns the parts sorted by replication. If they do not form one complete run,
+// the error lists every problem and how to fix it.
+func SortAndValidate(parts []*Part) ([]*Part, error) {
 	if len(parts) == 0 {
 		return nil, nil
 	}
 	var problems []error
 	for _, p := range parts[1:] {
-		if words := p.differs(parts[0]); words != "" {
-			problems = append(problems, fmt.Errorf("%s and %s are of different runs: %s", parts[0].Name, p.Name, words))
+		if mismatch := p.describeMismatch(parts[0]); mismatch != "" {
+			problems = append(problems, fmt.Errorf("%s and %s are of different runs: %s", parts[0].Name, p.Name, mismatch))
 		}
 	}
 	if len(problems) > 0 {
@@ -26,39 +26,40 @@ func Order(parts []*Part) ([]*Part, error) {
 	slices.SortStableFunc(sorted, func(a, b *Part) int {
 		return cmp.Or(cmp.Compare(a.Span.First, b.Span.First), cmp.Compare(a.Span.Last, b.Span.Last))
 	})
-	last, before := 0, sorted[0] // replication up to which there are parts, and the part that has it
+	last, lastPart := 0, sorted[0] // the highest replication covered so far, and the part that contains it
 	for _, p := range sorted {
 		if p.Span.First <= last {
-			both := Span{p.Span.First, min(p.Span.Last, last)}
-			problems = append(problems, fmt.Errorf("%s and %s both have the runs %s; leave one of them out", before.Name, p.Name, both))
+			overlap := Span{p.Span.First, min(p.Span.Last, last)}
+			problems = append(problems, fmt.Errorf("%s and %s both have the runs %s; leave one of them out", lastPart.Name, p.Name, overlap))
 		}
-		problems = append(problems, p.missing(Span{last + 1, p.Span.First - 1}))
-		if p.done < p.Span.Count() {
+		problems = append(problems, p.missingPartError(Span{last + 1, p.Span.First - 1}))
+		if p.completedRuns < p.Span.Count() {
 			problems = append(problems, fmt.Errorf("%s was interrupted after %d of %d runs; run it again:\n  %s",
-				p.Name, p.done, p.Span.Count(), p.again(p.Span, p.Name)))
+				p.Name, p.completedRuns, p.Span.Count(), p.rerunCommand(p.Span, p.Name)))
 		}
 		if p.Span.Last > last {
-			last, before = p.Span.Last, p
+			last, lastPart = p.Span.Last, p
 		}
 	}
-	return sorted, errors.Join(append(problems, before.missing(Span{last + 1, before.Run.Replications}))...)
+	return sorted, errors.Join(append(problems, lastPart.missingPartError(Span{last + 1, lastPart.Run.Replications}))...)
 }
 
-// missing says how to make a part that nobody has given; nil where the span is empty.
-func (p *Part) missing(s Span) error {
+// missingPartError returns an error with the command that produces the missing span, or nil if the
+// span is empty.
+func (p *Part) missingPartError(s Span) error {
 	if s.Count() <= 0 {
 		return nil
 	}
-	return fmt.Errorf("no part has the runs %s; make it:\n  %s", s, p.again(s, fmt.Sprintf("part-%d-%d.json", s.First, s.Last)))
+	return fmt.Errorf("no part has the runs %s; make it:\n  %s", s, p.rerunCommand(s, fmt.Sprintf("part-%d-%d.json", s.First, s.Last)))
 }
 
-// again is the command that makes a part of the same run.
-func (p *Part) again(s Span, file string) string {
+// rerunCommand returns the command line that produces the given span of the same run.
+func (p *Part) rerunCommand(s Span, file string) string {
 	return fmt.Sprintf("%s --part %s --json %s", p.Command, s, file)
 }
 
-// differs says in what two parts are not of one run; "" if they are.
-func (p *Part) differs(other *Part) string {
+// describeMismatch explains why two parts do not belong to the same run. It returns "" if they do.
+func (p *Part) describeMismatch(other *Part) string {
 	a, b := &other.Run, &p.Run
 	switch {
 	case a.Header.Scenario != b.Header.Scenario:

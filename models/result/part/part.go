@@ -1,6 +1,6 @@
-// Package part keeps what one machine has run of a scenario's replications, so that several
-// machines' parts make the result that one machine would have had: each replication as a
-// result.Builder takes it, to the last bit.
+// Package part stores the share of a scenario's replications that one machine has run. Each
+// replication is stored exactly as a result.Builder receives it, so merging the parts from several
+// machines gives the same result, bit for bit, as running everything on one.
 package part
 
 import (
@@ -10,40 +10,40 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Format is the number of the file's format (CONTRIBUTING.md).
-const Format = 1
+// FormatVersion is the version of the part file format (CONTRIBUTING.md).
+const FormatVersion = 1
 
-// A Run is what all parts of a run have in common.
+// A Run holds the data that all parts of a distributed run have in common.
 type Run struct {
 	Header       result.Header
-	Warnings     []string        // of the scenario alone
-	Files        []scenario.File // that the scenario reads
-	Replications int             // of all parts together
+	Warnings     []string        // warnings about the scenario itself
+	Files        []scenario.File // files that the scenario imports
+	Replications int             // total number of replications in all parts
 }
 
-// A Span is replications from First to Last, both included; the first of all is 1.
+// A Span is an inclusive range of replications, numbered from 1.
 type Span struct{ First, Last int }
 
-// Count is how many replications a span has.
+// Count returns the number of replications in the span.
 func (s Span) Count() int { return s.Last - s.First + 1 }
 
-// String is the span as --part takes it.
+// String formats the span in the syntax of the --part flag.
 func (s Span) String() string { return fmt.Sprintf("%d..%d", s.First, s.Last) }
 
-// Merge makes the result of a run from all its parts, which are in order (see Order). The work
-// is spread by each, on which the result does not depend.
-func Merge(parts []*Part, each result.Each) (*result.Set, error) {
+// Merge combines all parts of a run into its result. The parts must have been sorted by
+// SortAndValidate. forEach distributes the work and does not affect the result.
+func Merge(parts []*Part, forEach result.ForEachFunc) (*result.Set, error) {
 	builder := result.NewBuilder(parts[0].Run.Header)
-	builder.WarnOf(parts[0].Run.Warnings)
+	builder.AddWarnings(parts[0].Run.Warnings)
 	var incidents []result.Incident
 	for _, p := range parts {
-		more, err := p.replay(builder.Add)
+		partIncidents, err := p.replay(builder.Add)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.Name, err)
 		}
-		incidents = append(incidents, more...)
+		incidents = append(incidents, partIncidents...)
 	}
-	set := builder.SetBy(each)
-	set.Incidents = result.IncidentWords(incidents)
+	set := builder.SetWith(forEach)
+	set.Incidents = result.DescribeIncidents(incidents)
 	return set, nil
 }

@@ -1,5 +1,5 @@
-// Package resulttest makes replications and sets for the tests of packages that
-// read results.
+// Package resulttest builds replications and result sets for the tests of packages that consume
+// results.
 package resulttest
 
 import (
@@ -10,41 +10,41 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A Run is one replication under construction. Counts of the ledger that nobody
-// sets are 0, and generated is what the others add up to.
-type Run struct {
+// A RunBuilder builds one replication. Record counts default to 0, except records.generated, which
+// defaults to the sum of the delivered, lost and in-flight records.
+type RunBuilder struct {
 	counts       map[string]float64
 	observations []result.Observation
 	series       []result.Series
 	warnings     []string
 }
 
-// NewRun begins a replication in which nothing happened.
-func NewRun() *Run { return &Run{counts: map[string]float64{}} }
+// NewRunBuilder returns a builder for a replication in which nothing happened.
+func NewRunBuilder() *RunBuilder { return &RunBuilder{counts: map[string]float64{}} }
 
-// Count sets a count of the ledger, by its name without "records.".
-func (r *Run) Count(short string, n float64) *Run {
-	r.counts["records."+short] = n
+// Count sets a record count. name omits the "records." prefix.
+func (r *RunBuilder) Count(name string, n float64) *RunBuilder {
+	r.counts["records."+name] = n
 	return r
 }
 
-// Value adds a count or a gauge; NaN means that there was nothing to observe.
-func (r *Run) Value(name string, v float64) *Run {
+// Value adds a count or a gauge. NaN means that nothing was observed.
+func (r *RunBuilder) Value(name string, v float64) *RunBuilder {
 	r.observations = append(r.observations, result.Observation{Name: name, Observed: !math.IsNaN(v), Value: v})
 	return r
 }
 
-// Ratio adds a ratio.
-func (r *Run) Ratio(name string, numerator, denominator float64) *Run {
+// Ratio adds an observation of a ratio metric.
+func (r *RunBuilder) Ratio(name string, numerator, denominator float64) *RunBuilder {
 	r.observations = append(r.observations, result.Observation{
 		Name: name, Observed: true, Numerator: numerator, Denominator: denominator,
 	})
 	return r
 }
 
-// Distribution adds a distribution of values in the sketch's units; without
-// values there was nothing to observe.
-func (r *Run) Distribution(name string, values ...int64) *Run {
+// Distribution adds a distribution, with values in sketch units (ns for durations). Passing no
+// values means that nothing was observed.
+func (r *RunBuilder) Distribution(name string, values ...int64) *RunBuilder {
 	s := new(stats.Sketch)
 	for _, v := range values {
 		s.Add(v, 1)
@@ -53,20 +53,20 @@ func (r *Run) Distribution(name string, values ...int64) *Run {
 	return r
 }
 
-// Series adds a series.
-func (r *Run) Series(name string, values ...float64) *Run {
+// Series adds a time series.
+func (r *RunBuilder) Series(name string, values ...float64) *RunBuilder {
 	r.series = append(r.series, result.Series{Name: name, Values: values})
 	return r
 }
 
 // Warn adds a warning.
-func (r *Run) Warn(text string) *Run {
+func (r *RunBuilder) Warn(text string) *RunBuilder {
 	r.warnings = append(r.warnings, text)
 	return r
 }
 
-// Replication is the replication with an index.
-func (r *Run) Replication(index int) result.Replication {
+// Replication builds the replication with the given index.
+func (r *RunBuilder) Replication(index int) result.Replication {
 	out := result.Replication{
 		Index: index, Fingerprint: 0xfeed0000 + uint64(index), Series: r.series, Warnings: r.warnings,
 	}
@@ -75,8 +75,8 @@ func (r *Run) Replication(index int) result.Replication {
 		generated += r.counts[name]
 	}
 	for _, name := range result.LedgerNames() {
-		v, set := r.counts[name]
-		if name == "records.generated" && !set {
+		v, isSet := r.counts[name]
+		if name == "records.generated" && !isSet {
 			v = generated
 		}
 		out.Observations = append(out.Observations, result.Observation{Name: name, Observed: true, Value: v})
@@ -85,8 +85,8 @@ func (r *Run) Replication(index int) result.Replication {
 	return out
 }
 
-// Set is the set of runs, in their order; what cannot be added fails the test.
-func Set(t *testing.T, header result.Header, runs ...*Run) *result.Set {
+// NewSet aggregates the runs, in order, into a result.Set. It fails the test if a run is rejected.
+func NewSet(t *testing.T, header result.Header, runs ...*RunBuilder) *result.Set {
 	t.Helper()
 	b := result.NewBuilder(header)
 	for i, r := range runs {
@@ -97,8 +97,8 @@ func Set(t *testing.T, header result.Header, runs ...*Run) *result.Set {
 	return b.Set()
 }
 
-// Header is a header with something in every field but the grid.
-func Header() result.Header {
+// SampleHeader returns a header with example values and no grid.
+func SampleHeader() result.Header {
 	return result.Header{
 		Version: "0.1.0", Origin: result.Simulated, Plane: "batch", Scenario: "leader-crash-acks-1",
 		SpecSHA256: "9f2c4ab1d07e55c3a8b6e1f4d2903c7715ee8a04b3c9d6f1207a5b8c4e3d2f10", Seed: 1,

@@ -9,9 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An mbean is a Yammer metric of a broker or controller, spelled as in JMX.
+// An mbean identifies a Yammer metric of a broker or controller, with the capitalization used in
+// JMX.
 type mbean struct {
-	prefix string // the domain and the type
+	prefix string // JMX domain and type, joined by underscores
 	name   string
 }
 
@@ -74,26 +75,26 @@ func Aliases() (all []Family) {
 	}
 	for _, m := range gaugeMBeans() {
 		f := find(m.prefix + "_" + m.name)
-		all = append(append(all, f.renamed(m.prefix+"_"+m.name)), m.attribute("Value", f)...)
+		all = append(append(all, f.withName(m.prefix+"_"+m.name)), m.attributeFamilies("Value", f)...)
 	}
 	for _, m := range meterMBeans() {
 		short := m.prefix + "_" + strings.TrimSuffix(m.name, "PerSec") + "_total"
 		count := find(short)
-		all = append(all, count.renamed(short), count.renamed(strings.ToLower(m.prefix+"_"+m.name)+"_total"))
-		all = slices.Concat(all, m.attribute("Count", count), m.movingAverages(count.mapped(perSecond)))
+		all = append(all, count.withName(short), count.withName(strings.ToLower(m.prefix+"_"+m.name)+"_total"))
+		all = slices.Concat(all, m.attributeFamilies("Count", count), m.movingAverages(count.mapLines(perSecond)))
 	}
 	handlers := mbean{"kafka_server_KafkaRequestHandlerPool", "RequestHandlerAvgIdlePercent"}
-	idle := Family{Job: scenario.JobKafka, rows: ofBrokers(func(n *Node) Line { return n.HandlersIdle })}
+	idle := Family{Job: scenario.JobKafka, rows: perBrokerRows(func(n *Node) Line { return n.HandlersIdle })}
 	return slices.Concat(all,
 		handlers.movingAverages(idle),
-		handlers.attribute("MeanRate", find(handlers.prefix+"_RequestHandlerAvgIdle_Percent")),
-		handlers.attribute("Count", idle.mapped(idleNanoseconds)),
-		[]Family{idle.mapped(idleNanoseconds).renamed(IdleTimeCounter)},
+		handlers.attributeFamilies("MeanRate", find(handlers.prefix+"_RequestHandlerAvgIdle_Percent")),
+		handlers.attributeFamilies("Count", idle.mapLines(idleNanoseconds)),
+		[]Family{idle.mapLines(idleNanoseconds).withName(IdleTimeCounter)},
 		mskLag(find("kafka_burrow_partition_lag")),
 	)
 }
 
-func (f Family) renamed(name string) Family {
+func (f Family) withName(name string) Family {
 	f.Name = name
 	return f
 }
@@ -105,15 +106,15 @@ func (f Family) withNameLabel(value string) Family {
 	f.rows = func(e *Exposition) []row {
 		all := source(e)
 		for i := range all {
-			all[i].values = append([]string{value}, all[i].values...)
+			all[i].labelValues = append([]string{value}, all[i].labelValues...)
 		}
 		return all
 	}
 	return f
 }
 
-// mapped returns the family with each of its lines converted.
-func (f Family) mapped(convert func(Clock, Line) Line) Family {
+// mapLines returns the family with convert applied to each of its lines.
+func (f Family) mapLines(convert func(Clock, Line) Line) Family {
 	source := f.rows
 	f.rows = func(e *Exposition) []row {
 		all := source(e)
@@ -125,47 +126,50 @@ func (f Family) mapped(convert func(Clock, Line) Line) Family {
 	return f
 }
 
-// attribute returns an attribute of the MBean under both of its usual names.
-func (m mbean) attribute(attribute string, f Family) []Family {
-	return []Family{f.withNameLabel(m.name).renamed(m.prefix + "_" + attribute), f.renamed(m.prefix + "_" + m.name + "_" + attribute)}
+// attributeFamilies returns f as an attribute of the MBean, under both names that JMX exporters
+// commonly use.
+func (m mbean) attributeFamilies(attribute string, f Family) []Family {
+	return []Family{f.withNameLabel(m.name).withName(m.prefix + "_" + attribute), f.withName(m.prefix + "_" + m.name + "_" + attribute)}
 }
 
-// movingAverages returns the three rates of a meter, given its rate between two scrapes.
+// movingAverages returns the 1, 5 and 15 minute rates of a meter, given its rate between
+// consecutive scrapes.
 func (m mbean) movingAverages(rate Family) []Family {
 	return slices.Concat(
-		m.attribute("OneMinuteRate", rate.mapped(movingAverage(time.Minute))),
-		m.attribute("FiveMinuteRate", rate.mapped(movingAverage(5*time.Minute))),
-		m.attribute("FifteenMinuteRate", rate.mapped(movingAverage(15*time.Minute))),
+		m.attributeFamilies("OneMinuteRate", rate.mapLines(movingAverage(time.Minute))),
+		m.attributeFamilies("FiveMinuteRate", rate.mapLines(movingAverage(5*time.Minute))),
+		m.attributeFamilies("FifteenMinuteRate", rate.mapLines(movingAverage(15*time.Minute))),
 	)
 }
 
-// perSecond is the growth of a counter since the previous scrape. It is 0 at the first scrape after a gap.
+// perSecond returns the per-second increase of a counter since the previous scrape. The rate is 0
+// at the first scrape after a gap.
 func perSecond(c Clock, count Line) Line {
-	return Flowing(func(k int) float64 {
+	return Continuous(func(k int) float64 {
 		now, before := count.At(k), count.At(k-1)
-		if exists(now) && !exists(before) {
+		if hasValue(now) && !hasValue(before) {
 			return 0
 		}
 		return max(0, now-before) / c.Step.Seconds()
 	})
 }
 
-// accumulated folds the values of a line from scrape 1 on, and skips the scrapes that lack a value.
-// past gives the result at scrape 0 and before.
-func accumulated(c Clock, l Line, past func(k int) float64, add func(total, v float64) float64) Line {
+// foldLine returns the running result of applying add to the values of l, starting at scrape 1 and
+// skipping scrapes without a value. past supplies the result at scrape 0 and before.
+func foldLine(c Clock, l Line, past func(k int) float64, add func(total, v float64) float64) Line {
 	var totals []float64
-	return Flowing(func(k int) float64 {
+	return Continuous(func(k int) float64 {
 		if k <= 0 {
 			return past(k)
 		}
 		if totals == nil {
 			totals = make([]float64, c.Count)
 			total := past(0)
-			if !exists(total) {
+			if !hasValue(total) {
 				total = 0
 			}
 			for i := 1; i < c.Count; i++ {
-				if totals[i] = l.At(i); exists(totals[i]) {
+				if totals[i] = l.At(i); hasValue(totals[i]) {
 					total = add(total, totals[i])
 					totals[i] = total
 				}
@@ -175,12 +179,13 @@ func accumulated(c Clock, l Line, past func(k int) float64, add func(total, v fl
 	})
 }
 
-// movingAverage weights a rate exponentially with a time constant, as a Yammer meter does. The meter
-// is updated every 5 s, and this line at each scrape.
+// movingAverage returns a function that computes the exponentially weighted moving average of a
+// rate, as a Yammer meter does. A real meter is updated every 5 s, whereas this average is updated
+// at each scrape.
 func movingAverage(constant time.Duration) func(Clock, Line) Line {
 	return func(c Clock, rate Line) Line {
 		weight := 1 - math.Exp(-c.Step.Seconds()/constant.Seconds())
-		return accumulated(c, rate, rate.At, func(mean, v float64) float64 { return mean + weight*(v-mean) })
+		return foldLine(c, rate, rate.At, func(mean, v float64) float64 { return mean + weight*(v-mean) })
 	}
 }
 
@@ -188,8 +193,8 @@ func movingAverage(constant time.Duration) func(Clock, Line) Line {
 // thread's idle nanoseconds divided by the size of the pool.
 func idleNanoseconds(c Clock, idle Line) Line {
 	step := float64(c.Step.Nanoseconds())
-	past := func(k int) float64 { return idle.At(0) * (float64(Past.Nanoseconds()) + float64(k)*step) }
-	return accumulated(c, idle, past, func(total, v float64) float64 { return total + v*step })
+	past := func(k int) float64 { return idle.At(0) * (float64(HistoryLength.Nanoseconds()) + float64(k)*step) }
+	return foldLine(c, idle, past, func(total, v float64) float64 { return total + v*step })
 }
 
 // mskLag returns the consumer lag that Amazon MSK's brokers export, given the lag by group, topic and
@@ -197,14 +202,14 @@ func idleNanoseconds(c Clock, idle Line) Line {
 func mskLag(lag Family) []Family {
 	lag.Name, lag.Job, lag.Labels = "kafka_consumer_group_ConsumerLagMetrics_Value", scenario.JobKafka, []string{"groupId", "topic", "partition"}
 	total, highest := lag, lag
-	total.rows = byTopic(lag.rows)
+	total.rows = sumByTopic(lag.rows)
 	highest.rows = func(e *Exposition) (all []row) {
 		for rest := lag.rows(e); len(rest) > 0; {
 			first, n := rest[0], 1
-			for n < len(rest) && rest[n].cluster == first.cluster && slices.Equal(rest[n].values[:2], first.values[:2]) {
+			for n < len(rest) && rest[n].cluster == first.cluster && slices.Equal(rest[n].labelValues[:2], first.labelValues[:2]) {
 				n++
 			}
-			first.values, first.line = first.values[:2], maximum(rest[:n])
+			first.labelValues, first.line = first.labelValues[:2], maxOfRows(rest[:n])
 			all, rest = append(all, first), rest[n:]
 		}
 		return all
@@ -212,12 +217,12 @@ func mskLag(lag Family) []Family {
 	return []Family{lag.withNameLabel("OffsetLag"), total.withNameLabel("SumOffsetLag"), highest.withNameLabel("MaxOffsetLag")}
 }
 
-// maximum is the highest value among some rows at each scrape.
-func maximum(of []row) Line {
-	return Flowing(func(k int) float64 {
+// maxOfRows returns the highest value among the given rows at each scrape.
+func maxOfRows(inputs []row) Line {
+	return Continuous(func(k int) float64 {
 		highest := math.NaN()
-		for i := range of {
-			if v := of[i].line.At(k); v > highest || !exists(highest) {
+		for i := range inputs {
+			if v := inputs[i].line.At(k); v > highest || !hasValue(highest) {
 				highest = v
 			}
 		}

@@ -20,25 +20,26 @@ import (
 type internalTopic struct {
 	name            string
 	cluster, minISR int
-	placements      []placement // the initial one, then one per remove_broker fault, by time
+	placements      []placement // the initial placement, then one per remove_broker fault, in chronological order
 }
 
-// A placement lists the replicas of each partition from a scrape on, as indices in Run.Nodes.
+// A placement lists the replicas of each partition, as indices into Run.Nodes. It applies from
+// firstScrape onward.
 type placement struct {
-	from     int
-	replicas [][]int
+	firstScrape int
+	replicas    [][]int
 }
 
 // A Placer assigns the replicas of a new topic to broker ids, as controller.PlaceReplicas does.
-type Placer[B moves.ID] func(racks []string, partitions, replicationFactor int, draw func(n int) int) [][]B
+type Placer[B moves.BrokerID] func(racks []string, partitions, replicationFactor int, draw func(n int) int) [][]B
 
 // AddInternalTopics adds the internal topics that the scenario's clients cause Kafka to create.
-func AddInternalTopics[B moves.ID](r *Run, seed uint64, place Placer[B]) {
+func AddInternalTopics[B moves.BrokerID](r *Run, seed uint64, place Placer[B]) {
 	firstNode := 0
 	for c := range r.Spec.Clusters {
 		cluster := &r.Spec.Clusters[c]
 		var racks []string
-		for _, b := range cluster.Founders() {
+		for _, b := range cluster.InitialBrokers() {
 			racks = append(racks, b.Rack)
 		}
 		add := func(name string, partitions, replicationFactor, minISR int) {
@@ -48,7 +49,7 @@ func AddInternalTopics[B moves.ID](r *Run, seed uint64, place Placer[B]) {
 			// The batch model places the partitions that it simulates with the same random stream.
 			draws := rng.New(seed, "topic/"+name, "placement")
 			placed := place(racks, partitions, replicationFactor, draws.IntN)
-			r.internal = append(r.internal, internalTopic{name, c, scenario.EffectiveMinISR(minISR, replicationFactor), placements(r, c, firstNode, placed)})
+			r.internalTopics = append(r.internalTopics, internalTopic{name, c, scenario.EffectiveMinISR(minISR, replicationFactor), placementHistory(r, c, firstNode, placed)})
 		}
 		config := &cluster.Config
 		if slices.ContainsFunc(r.Spec.Groups, func(g scenario.Group) bool { return g.Cluster == c }) {
@@ -70,9 +71,10 @@ func hasTransactions(spec *scenario.Spec, cluster int) bool {
 		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Writer != nil && transactional(*g.Writer) })
 }
 
-// placements returns where the partitions of an internal topic are during a run. Only remove_broker
-// moves them, and their logs are small enough to move between two scrapes.
-func placements[B moves.ID](r *Run, cluster, firstNode int, placed [][]B) (all []placement) {
+// placementHistory returns the successive replica placements of an internal topic during a run.
+// Only a remove_broker fault moves its partitions, and their logs are small enough to move between
+// two scrapes.
+func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [][]B) (all []placement) {
 	add := func(from int) {
 		replicas := make([][]int, len(placed))
 		for p := range placed {
@@ -87,59 +89,60 @@ func placements[B moves.ID](r *Run, cluster, firstNode int, placed [][]B) (all [
 		return f.Kind != scenario.RemoveBroker || f.Target.Cluster != cluster
 	})
 	slices.SortStableFunc(removals, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
-	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed)) // an index beyond the scenario's topics is an internal one
+	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed)) // an index beyond the scenario's topics denotes an internal topic
 	for i := range removals {
-		for p, to := range scenario.Reassigned(r.Spec, &removals[i], placed, topics) {
+		for p, to := range scenario.PlanReassignment(r.Spec, &removals[i], placed, topics) {
 			if to != nil {
 				placed[p] = to
 			}
 		}
-		add(r.From(removals[i].At))
+		add(r.FirstScrapeFrom(removals[i].At))
 	}
 	return all
 }
 
 // internalPartitions derives the partitions of all internal topics.
 func (e *Exposition) internalPartitions() (all []Partition) {
-	if len(e.internal) == 0 {
+	if len(e.internalTopics) == 0 {
 		return nil
 	}
-	brokers := make([]idleReplicas, len(e.Nodes))
-	for _, b := range e.brokers() {
+	brokers := make([]idleReplicaState, len(e.Nodes))
+	for _, b := range e.brokerIndices() {
 		n := &e.Nodes[b]
-		brokers[b].inSync = Derived(func(k int) float64 { return Flag(n.Fenced.At(k) == 0 && n.State.At(k) != Stopping) }, n.Fenced, n.State)
-		brokers[b].reelected = e.reelected(b, brokers[b].inSync)
+		brokers[b].inSync = Derived(func(k int) float64 { return BoolToFloat(n.Fenced.At(k) == 0 && n.State.At(k) != BrokerStopping) }, n.Fenced, n.State)
+		brokers[b].leadsPreferred = e.leadsPreferredPartitions(b, brokers[b].inSync)
 	}
-	for t := range e.internal {
-		for number := range e.internal[t].placements[0].replicas {
-			all = append(all, e.internal[t].partition(number, brokers))
+	for t := range e.internalTopics {
+		for number := range e.internalTopics[t].placements[0].replicas {
+			all = append(all, e.internalTopics[t].replayPartition(number, brokers))
 		}
 	}
 	return all
 }
 
-// idleReplicas is the state that all idle replicas on one broker share.
-type idleReplicas struct {
-	inSync    Line
-	reelected Line // 1 while the broker leads the partitions of which it is the preferred leader
+// idleReplicaState is the state that all idle replicas on one broker share.
+type idleReplicaState struct {
+	inSync         Line
+	leadsPreferred Line // 1 while the broker leads the partitions of which it is the preferred leader
 }
 
-// reelected is 1 while a broker leads the partitions that prefer it. After an outage, the preferred
-// leader election is the one that the model simulated for the scenario's topics. For a broker that
-// is not the preferred leader of any of those, it is the controller's next periodic check.
-func (e *Exposition) reelected(broker int, inSync Line) Line {
-	if inSync.Steady(0, e.Count) {
+// leadsPreferredPartitions returns a line that is 1 while a broker leads the partitions of which it
+// is the preferred leader. After an outage, the broker regains leadership at the preferred leader
+// election that the model simulated for the scenario's topics. If it is not the preferred leader of
+// any partition of those topics, it regains leadership at the controller's next periodic check.
+func (e *Exposition) leadsPreferredPartitions(broker int, inSync Line) Line {
+	if inSync.IsConstant(0, e.Count) {
 		return inSync
 	}
 	var leads []Line
 	for i := range e.Partitions {
-		if p := &e.Partitions[i]; len(p.Copies) > 1 && p.Preferred.Steady(0, e.Count) && p.Preferred.At(0) == float64(broker) {
-			leads = append(leads, preferred(p))
+		if p := &e.Partitions[i]; len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.Count) && p.PreferredLeader.At(0) == float64(broker) {
+			leads = append(leads, ledByPreferred(p))
 		}
 	}
 	if len(leads) > 0 {
-		led := sum(leads, e.Count)
-		return Derived(func(k int) float64 { return inSync.At(k) * Flag(led.At(k) > 0) }, inSync, led)
+		led := sumLines(leads, e.Count)
+		return Derived(func(k int) float64 { return inSync.At(k) * BoolToFloat(led.At(k) > 0) }, inSync, led)
 	}
 	config := &e.Spec.Clusters[e.Nodes[broker].Cluster].Config
 	var l Line
@@ -150,21 +153,22 @@ func (e *Exposition) reelected(broker int, inSync Line) Line {
 		} else if due == scenario.Forever && config.AutoLeaderRebalance {
 			due = e.At(k).Truncate(config.LeaderImbalanceInterval) + config.LeaderImbalanceInterval
 		}
-		l.Add(k, Flag(e.At(k) >= due))
+		l.Add(k, BoolToFloat(e.At(k) >= due))
 	}
 	return l
 }
 
-// partition replays the ISR changes and leader elections of one partition.
-func (t *internalTopic) partition(number int, brokers []idleReplicas) Partition {
-	p := Partition{Number: number, internal: t, MinISR: Flat(float64(t.minISR)), Adding: Flat(0), Unclean: Flat(0)}
+// replayPartition derives the ISR changes and leader elections of one partition from the state of
+// its brokers.
+func (t *internalTopic) replayPartition(number int, brokers []idleReplicaState) Partition {
+	p := Partition{Number: number, internal: t, MinISR: Constant(float64(t.minISR)), AddingReplicas: Constant(0), UncleanElections: Constant(0)}
 	var changes, nodes []int
 	for _, x := range t.placements {
-		changes, nodes = append(changes, x.from), append(nodes, x.replicas[number]...)
+		changes, nodes = append(changes, x.firstScrape), append(nodes, x.replicas[number]...)
 	}
 	for _, b := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
-		changes = slices.Concat(changes, brokers[b].inSync.from, brokers[b].reelected.from)
-		p.Copies = append(p.Copies, Copy{Node: b})
+		changes = slices.Concat(changes, brokers[b].inSync.changePoints, brokers[b].leadsPreferred.changePoints)
+		p.ReplicaLogs = append(p.ReplicaLogs, ReplicaLog{Node: b})
 	}
 	leader, isr, shrinks, expands := NoLeader, t.placements[0].replicas[number], 0, 0
 	for _, k := range slices.Compact(slices.Sorted(slices.Values(changes))) {
@@ -173,22 +177,22 @@ func (t *internalTopic) partition(number int, brokers []idleReplicas) Partition 
 		switch {
 		case len(isr) == 0:
 			leader = NoLeader
-		case !slices.Contains(isr, leader) || brokers[replicas[0]].reelected.At(k) == 1:
+		case !slices.Contains(isr, leader) || brokers[replicas[0]].leadsPreferred.At(k) == 1:
 			leader = isr[0]
 		}
 		shrinks, expands = shrinks+countMissing(before, isr), expands+countMissing(isr, before)
 		p.Leader.Add(k, float64(leader))
-		p.Preferred.Add(k, float64(replicas[0]))
-		p.Replicas.Add(k, float64(len(replicas)))
-		p.InSync.Add(k, float64(len(isr)))
-		p.Shrinks.Add(k, float64(shrinks))
-		p.Expands.Add(k, float64(expands))
-		for c := range p.Copies {
+		p.PreferredLeader.Add(k, float64(replicas[0]))
+		p.ReplicaCount.Add(k, float64(len(replicas)))
+		p.ISRSize.Add(k, float64(len(isr)))
+		p.ISRShrinks.Add(k, float64(shrinks))
+		p.ISRExpands.Add(k, float64(expands))
+		for c := range p.ReplicaLogs {
 			bytes := math.NaN()
-			if slices.Contains(replicas, p.Copies[c].Node) {
+			if slices.Contains(replicas, p.ReplicaLogs[c].Node) {
 				bytes = 0
 			}
-			p.Copies[c].Bytes.Add(k, bytes)
+			p.ReplicaLogs[c].Bytes.Add(k, bytes)
 		}
 	}
 	return p
@@ -197,7 +201,7 @@ func (t *internalTopic) partition(number int, brokers []idleReplicas) Partition 
 // replicasAt returns the replicas of a partition at scrape k.
 func (t *internalTopic) replicasAt(number, k int) (replicas []int) {
 	for _, x := range t.placements {
-		if x.from <= k {
+		if x.firstScrape <= k {
 			replicas = x.replicas[number]
 		}
 	}

@@ -7,26 +7,26 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// minionUp is kminion_exporter_up. KMinion reports 0 if a single request of a collection fails: for
-// the log directories of one broker (collect_log_dirs.go), or for the offsets of one partition
-// (collect_topic_partition_offsets.go, collect_consumer_group_lags.go).
-func (e *Exposition) minionUp() (all []row) {
+// kminionUpRows returns the rows of kminion_exporter_up. KMinion reports 0 if any request in a
+// collection fails, whether for the log directories of one broker (collect_log_dirs.go) or for the
+// offsets of one partition (collect_topic_partition_offsets.go, collect_consumer_group_lags.go).
+func (e *Exposition) kminionUpRows() (all []row) {
 	failures := make([][]Line, len(e.Spec.Clusters))
-	for _, b := range e.brokers() {
+	for _, b := range e.brokerIndices() {
 		n := &e.Nodes[b]
-		responds, removed := e.responds[b], e.since(e.removalTime(n))
+		responds, removed := e.nodeResponds[b], e.stepAt(e.removalTime(n))
 		failures[n.Cluster] = append(failures[n.Cluster], Derived(func(k int) float64 {
-			return Flag(responds.At(k) == 0 && removed.At(k) == 0)
+			return BoolToFloat(responds.At(k) == 0 && removed.At(k) == 0)
 		}, responds, removed))
 	}
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
 		failures[e.clusterOf(p)] = append(failures[e.clusterOf(p)], Derived(func(k int) float64 {
-			return Flag(exists(p.Leader.At(k)) && e.reached[i].At(k) == 0)
-		}, p.Leader, e.reached[i]))
+			return BoolToFloat(hasValue(p.Leader.At(k)) && e.leaderResponds[i].At(k) == 0)
+		}, p.Leader, e.leaderResponds[i]))
 	}
 	for c := range failures {
-		all = append(all, row{node: exporter, cluster: c, line: sum(failures[c], e.Count).is(func(n float64) bool { return n == 0 })})
+		all = append(all, row{node: exporterNode, cluster: c, line: sumLines(failures[c], e.Count).indicator(func(n float64) bool { return n == 0 })})
 	}
 	return all
 }

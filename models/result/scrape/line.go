@@ -5,21 +5,21 @@ import (
 	"slices"
 )
 
-// A Line is a value at each scrape of a run, NaN where there is none. Most stay as they are for hours, and keep
-// their changes alone. The zero Line has no value at all.
+// A Line is a time series with one value per scrape, or NaN where there is no value. Most lines
+// stay constant for hours, so only their changes are stored. The zero Line has no values.
 type Line struct {
-	from   []int // ascending: the scrapes at which it changes; the first value holds before too
-	values []float64
-	flow   func(k int) float64 // instead, of one that changes all the time
+	changePoints []int // scrapes at which the value changes, ascending; the first value also applies to earlier scrapes
+	values       []float64
+	valueAt      func(k int) float64 // if set, computes the value at each scrape in place of the stored changes
 }
 
-// Flowing is a line that changes all the time.
-func Flowing(at func(k int) float64) Line { return Line{flow: at} }
+// Continuous returns a line whose value may change at every scrape and is computed on demand.
+func Continuous(at func(k int) float64) Line { return Line{valueAt: at} }
 
-// Flat is a line that never changes.
-func Flat(v float64) Line { return Line{from: []int{0}, values: []float64{v}} }
+// Constant returns a line that always has the value v.
+func Constant(v float64) Line { return Line{changePoints: []int{0}, values: []float64{v}} }
 
-// Stepped is a line that changes at some scrapes at most.
+// Stepped returns a line whose value can change only at the given scrapes.
 func Stepped(changes []int, at func(k int) float64) Line {
 	var l Line
 	l.Add(0, at(0))
@@ -31,81 +31,82 @@ func Stepped(changes []int, at func(k int) float64) Line {
 	return l
 }
 
-// Derived is a line that depends on others and on nothing else.
-func Derived(at func(k int) float64, from ...Line) Line {
+// Derived returns a line computed by at, which must depend only on the given input lines.
+func Derived(at func(k int) float64, inputs ...Line) Line {
 	var changes []int
-	for i := range from {
-		if from[i].flow != nil {
-			return Flowing(at)
+	for i := range inputs {
+		if inputs[i].valueAt != nil {
+			return Continuous(at)
 		}
-		if len(from[i].from) > 1 {
-			changes = append(changes, from[i].from[1:]...)
+		if len(inputs[i].changePoints) > 1 {
+			changes = append(changes, inputs[i].changePoints[1:]...)
 		}
 	}
 	return Stepped(changes, at)
 }
 
-// Add notes the value of a scrape that is later than all before.
+// Add records the value at scrape k, which must be later than all scrapes added before.
 func (l *Line) Add(k int, v float64) {
 	if n := len(l.values); n == 0 || math.Float64bits(l.values[n-1]) != math.Float64bits(v) {
-		l.from, l.values = append(l.from, k), append(l.values, v)
+		l.changePoints, l.values = append(l.changePoints, k), append(l.values, v)
 	}
 }
 
-// At is the value at scrape k.
+// At returns the value at scrape k.
 func (l *Line) At(k int) float64 {
 	switch {
-	case l.flow != nil:
-		return l.flow(k)
+	case l.valueAt != nil:
+		return l.valueAt(k)
 	case len(l.values) == 1:
 		return l.values[0]
 	case len(l.values) == 0:
 		return math.NaN()
 	}
-	i, _ := slices.BinarySearch(l.from, k+1)
+	i, _ := slices.BinarySearch(l.changePoints, k+1)
 	return l.values[max(i-1, 0)]
 }
 
-// Steady reports whether the line is known to have one value from one scrape to another.
-func (l *Line) Steady(from, to int) bool {
-	i, _ := slices.BinarySearch(l.from, from+1)
+// IsConstant reports whether the line is known to have the same value at all scrapes in [from, to].
+func (l *Line) IsConstant(from, to int) bool {
+	i, _ := slices.BinarySearch(l.changePoints, from+1)
 	i = max(i, 1)
-	return l.flow == nil && (i >= len(l.from) || l.from[i] > to)
+	return l.valueAt == nil && (i >= len(l.changePoints) || l.changePoints[i] > to)
 }
 
-// Absent reports whether it is known to have no value at all.
-func (l *Line) Absent() bool {
-	return l.flow == nil && !slices.ContainsFunc(l.values, func(v float64) bool { return !math.IsNaN(v) })
+// IsAbsent reports whether the line is known to have no value at any scrape.
+func (l *Line) IsAbsent() bool {
+	return l.valueAt == nil && !slices.ContainsFunc(l.values, func(v float64) bool { return !math.IsNaN(v) })
 }
 
-// where is the line while another one is 1, and has no value else.
-func (l Line) where(shown Line) Line {
-	if shown.flow == nil && len(shown.values) == 1 && shown.values[0] == 1 {
+// maskedBy returns a line that equals l where mask is 1 and is NaN elsewhere.
+func (l Line) maskedBy(mask Line) Line {
+	if mask.valueAt == nil && len(mask.values) == 1 && mask.values[0] == 1 {
 		return l
 	}
 	return Derived(func(k int) float64 {
-		if shown.At(k) != 1 {
+		if mask.At(k) != 1 {
 			return math.NaN()
 		}
 		return l.At(k)
-	}, l, shown)
+	}, l, mask)
 }
 
-// is says by 1 and 0 whether the values of a line meet a condition.
-func (l Line) is(meets func(v float64) bool) Line {
-	return Derived(func(k int) float64 { return Flag(meets(l.At(k))) }, l)
+// indicator returns a line that is 1 where the value of l satisfies predicate and 0 elsewhere.
+func (l Line) indicator(predicate func(v float64) bool) Line {
+	return Derived(func(k int) float64 { return BoolToFloat(predicate(l.At(k))) }, l)
 }
 
-// Flag is 1 for true and 0 for false.
-func Flag(is bool) float64 {
-	if is {
+// BoolToFloat returns 1 for true and 0 for false.
+func BoolToFloat(b bool) float64 {
+	if b {
 		return 1
 	}
 	return 0
 }
 
-// sum adds up those of some lines that have a value, at so many scrapes. Where they flow it does so once, a line at a time.
-func sum(lines []Line, count int) Line {
+// sumLines returns the sum of lines over count scrapes, skipping NaN values. If any line is
+// continuous, the sums for all scrapes are computed once, one line at a time, and cached.
+func sumLines(lines []Line, count int) Line {
 	var totals []float64
 	add := func(totals []float64, from int) {
 		for i := range lines {
@@ -116,9 +117,9 @@ func sum(lines []Line, count int) Line {
 			}
 		}
 	}
-	flows := slices.ContainsFunc(lines, func(l Line) bool { return l.flow != nil })
+	anyContinuous := slices.ContainsFunc(lines, func(l Line) bool { return l.valueAt != nil })
 	return Derived(func(k int) float64 {
-		if k < 0 || !flows {
+		if k < 0 || !anyContinuous {
 			var total [1]float64
 			add(total[:], k)
 			return total[0]

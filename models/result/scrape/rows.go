@@ -8,81 +8,87 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// rows makes those of a family.
-type rows = func(*Exposition) []row
+// A rowsFunc builds the rows of a Family.
+type rowsFunc = func(*Exposition) []row
 
-func exists(v float64) bool { return !math.IsNaN(v) }
+func hasValue(v float64) bool { return !math.IsNaN(v) }
 
-// What is asked of a partition.
+// The following functions each return one property of a partition as a Line.
 
-func inSync(p *Partition) Line          { return p.InSync }
-func assigned(p *Partition) Line        { return p.Replicas }
-func underReplicated(p *Partition) Line { return compared(p.InSync, p.Replicas, less) }
-func underMinISR(p *Partition) Line     { return compared(p.InSync, p.MinISR, less) }
-func atMinISR(p *Partition) Line        { return compared(p.InSync, p.MinISR, equal) }
-func offline(p *Partition) Line         { return compared(p.Leader, Flat(NoLeader), equal) }
-func preferred(p *Partition) Line       { return compared(p.Leader, p.Preferred, equal) }
-func displaced(p *Partition) Line       { return compared(preferred(p), Flat(0), equal) }
+func isrSize(p *Partition) Line          { return p.ISRSize }
+func assignedReplicas(p *Partition) Line { return p.ReplicaCount }
+func underReplicated(p *Partition) Line  { return compareLines(p.ISRSize, p.ReplicaCount, less) }
+func underMinISR(p *Partition) Line      { return compareLines(p.ISRSize, p.MinISR, less) }
+func atMinISR(p *Partition) Line         { return compareLines(p.ISRSize, p.MinISR, equal) }
+func offline(p *Partition) Line          { return compareLines(p.Leader, Constant(NoLeader), equal) }
 
-// listed is the number of replicas in a partition's metadata, which includes those that a
-// reassignment adds (KRaftMetadataCache). Brokers exclude them (Partition.isUnderReplicated).
-func listed(p *Partition) Line {
-	return Derived(func(k int) float64 { return p.Replicas.At(k) + p.Adding.At(k) }, p.Replicas, p.Adding)
+func ledByPreferred(p *Partition) Line { return compareLines(p.Leader, p.PreferredLeader, equal) }
+
+func notLedByPreferred(p *Partition) Line { return compareLines(ledByPreferred(p), Constant(0), equal) }
+
+// listedReplicas returns the number of replicas in a partition's metadata, which includes those
+// that a reassignment is adding (KRaftMetadataCache). The brokers' own metrics exclude them
+// (Partition.isUnderReplicated).
+func listedReplicas(p *Partition) Line {
+	return Derived(func(k int) float64 { return p.ReplicaCount.At(k) + p.AddingReplicas.At(k) }, p.ReplicaCount, p.AddingReplicas)
 }
 
 // fewerInSyncThanListed is kafka_exporter's definition of under-replication.
-func fewerInSyncThanListed(p *Partition) Line { return compared(p.InSync, listed(p), less) }
+func fewerInSyncThanListed(p *Partition) Line {
+	return compareLines(p.ISRSize, listedReplicas(p), less)
+}
 
-func (e *Exposition) stored() []row {
-	all := e.logSizes()
+func (e *Exposition) topicSizeRows() []row {
+	all := e.logSizeRows()
 	for i := range all {
-		all[i].node = exporter
+		all[i].node = exporterNode
 	}
-	return e.summed(all, 1)
+	return e.sumByLabelPrefix(all, 1)
 }
 
 func less(a, b float64) bool  { return a < b }
 func equal(a, b float64) bool { return a == b }
 
-func compared(a, b Line, holds func(a, b float64) bool) Line {
+func compareLines(a, b Line, holds func(a, b float64) bool) Line {
 	return Derived(func(k int) float64 {
-		if !exists(a.At(k)) {
+		if !hasValue(a.At(k)) {
 			return math.NaN()
 		}
-		return Flag(holds(a.At(k), b.At(k)))
+		return BoolToFloat(holds(a.At(k), b.At(k)))
 	}, a, b)
 }
 
-func (e *Exposition) up() (all []row) {
+func (e *Exposition) upRows() (all []row) {
 	for i := range e.Nodes {
 		all = append(all, row{node: i, cluster: e.Nodes[i].Cluster, line: e.Nodes[i].Up, job: scenario.JobKafka})
 	}
 	for c := range e.Spec.Clusters {
-		all = append(all, row{node: exporter, cluster: c, line: e.exporters[c].up, job: scenario.JobExporter})
+		all = append(all, row{node: exporterNode, cluster: c, line: e.exporters[c].up, job: scenario.JobExporter})
 		for _, job := range []string{scenario.JobBurrow, scenario.JobMinion} {
-			all = append(all, row{node: exporter, cluster: c, line: Flat(1), job: job})
+			all = append(all, row{node: exporterNode, cluster: c, line: Constant(1), job: job})
 		}
 	}
 	return all
 }
 
-func ofBrokers(of func(*Node) Line) rows {
+func perBrokerRows(lineOf func(*Node) Line) rowsFunc {
 	return func(e *Exposition) (all []row) {
-		for _, b := range e.brokers() {
-			all = append(all, e.ofNode(b, of(&e.Nodes[b])))
+		for _, b := range e.brokerIndices() {
+			all = append(all, e.nodeRow(b, lineOf(&e.Nodes[b])))
 		}
 		return all
 	}
 }
 
-// meanHandlersIdle is the MeanRate of RequestHandlerAvgIdlePercent: the idle fraction since the
-// broker's process started. A broker that has not restarted in the run has been running for Past.
+// meanHandlersIdle returns the MeanRate of RequestHandlerAvgIdlePercent: the idle fraction since
+// the broker's process started. A broker that has not restarted during the run is assumed to have
+// been running for HistoryLength.
 func (e *Exposition) meanHandlersIdle(n *Node) Line {
 	var means []float64
-	return Flowing(func(k int) float64 {
+	return Continuous(func(k int) float64 {
 		if means == nil {
-			scrapes := float64(Past / e.Step)
-			total := scrapes * n.HandlersIdle.At(e.calm())
+			scrapes := float64(HistoryLength / e.Step)
+			total := scrapes * n.HandlersIdle.At(e.baselineScrape())
 			for i := range e.Count {
 				if n.Incarnation.At(i) != n.Incarnation.At(i-1) {
 					total, scrapes = 0, 0
@@ -97,61 +103,65 @@ func (e *Exposition) meanHandlersIdle(n *Node) Line {
 	})
 }
 
-func (e *Exposition) handlersIdle() []row { return ofBrokers(e.meanHandlersIdle)(e) }
+func (e *Exposition) handlersIdleRows() []row { return perBrokerRows(e.meanHandlersIdle)(e) }
 
-// atLeader is something of a partition while a broker leads it, and 0 while another one does.
-func atLeader(p *Partition, broker int, l Line) Line {
+// onlyAtLeader returns a line that equals l while the given broker leads the partition, and is 0
+// while it does not.
+func onlyAtLeader(p *Partition, broker int, l Line) Line {
 	return Derived(func(k int) float64 {
-		if leader := p.Leader.At(k); exists(leader) && leader != float64(broker) {
+		if leader := p.Leader.At(k); hasValue(leader) && leader != float64(broker) {
 			return 0
 		}
 		return l.At(k)
 	}, p.Leader, l)
 }
 
-// byBroker adds up something of each replica, broker by broker.
-func (e *Exposition) byBroker(of func(*Partition, *Copy) Line) (all []row) {
+// sumReplicasByBroker returns one row per broker with the sum of lineOf over the broker's replicas.
+func (e *Exposition) sumReplicasByBroker(lineOf func(*Partition, *ReplicaLog) Line) (all []row) {
 	lines := make([][]Line, len(e.Nodes))
-	for i := range e.withInternal {
-		p := &e.withInternal[i]
-		for c := range p.Copies {
-			lines[p.Copies[c].Node] = append(lines[p.Copies[c].Node], of(p, &p.Copies[c]))
+	for i := range e.allPartitions {
+		p := &e.allPartitions[i]
+		for c := range p.ReplicaLogs {
+			lines[p.ReplicaLogs[c].Node] = append(lines[p.ReplicaLogs[c].Node], lineOf(p, &p.ReplicaLogs[c]))
 		}
 	}
-	for _, b := range e.brokers() {
-		all = append(all, e.ofNode(b, sum(lines[b], e.Count)))
+	for _, b := range e.brokerIndices() {
+		all = append(all, e.nodeRow(b, sumLines(lines[b], e.Count)))
 	}
 	return all
 }
 
-func ofLeaders(of func(*Partition) Line) rows {
+func leaderSumRows(lineOf func(*Partition) Line) rowsFunc {
 	return func(e *Exposition) []row {
-		return e.byBroker(func(p *Partition, c *Copy) Line { return atLeader(p, c.Node, of(p)) })
+		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) Line { return onlyAtLeader(p, c.Node, lineOf(p)) })
 	}
 }
 
-func ofDisks(of func(*Copy) Line) rows {
-	return func(e *Exposition) []row { return e.byBroker(func(_ *Partition, c *Copy) Line { return of(c) }) }
+func replicaSumRows(lineOf func(*ReplicaLog) Line) rowsFunc {
+	return func(e *Exposition) []row {
+		return e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) Line { return lineOf(c) })
+	}
 }
 
-// whileLed is the part of a partition's count that was added while a broker led it.
-func whileLed(p *Partition, broker int, count Line) Line {
-	terms := p.Leader.from
-	if len(terms) == 1 {
+// increaseWhileLeader returns the part of a partition's counter that accrued while the given broker
+// was its leader.
+func increaseWhileLeader(p *Partition, broker int, count Line) Line {
+	leaderChanges := p.Leader.changePoints
+	if len(leaderChanges) == 1 {
 		if p.Leader.At(0) == float64(broker) {
 			return count
 		}
-		return Flat(0)
+		return Constant(0)
 	}
 	return Derived(func(k int) float64 {
 		total, before := 0.0, 0.0
-		for i, from := range terms {
+		for i, from := range leaderChanges {
 			until := k
-			if i+1 < len(terms) {
-				until = min(k, terms[i+1]-1)
+			if i+1 < len(leaderChanges) {
+				until = min(k, leaderChanges[i+1]-1)
 			}
-			if now := count.At(until); (i == 0 || from <= k) && exists(now) {
-				total += Flag(p.Leader.values[i] == float64(broker)) * max(0, now-before)
+			if now := count.At(until); (i == 0 || from <= k) && hasValue(now) {
+				total += BoolToFloat(p.Leader.values[i] == float64(broker)) * max(0, now-before)
 				before = now
 			}
 		}
@@ -159,54 +169,57 @@ func whileLed(p *Partition, broker int, count Line) Line {
 	}, p.Leader, count)
 }
 
-func countedByLeaders(count func(*Partition) Line) rows {
+func leaderCounterRows(count func(*Partition) Line) rowsFunc {
 	return func(e *Exposition) []row {
-		return e.byBroker(func(p *Partition, c *Copy) Line { return whileLed(p, c.Node, count(p)) })
+		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) Line { return increaseWhileLeader(p, c.Node, count(p)) })
 	}
 }
 
-// appendedWhileLed returns, for each partition, the records that each broker appended as its leader.
-func (e *Exposition) appendedWhileLed() map[[2]int][]Line {
-	lines := map[[2]int][]Line{} // by broker and topic
+// appendedByLeader returns, for each broker and topic, one line per partition with the records that
+// the broker appended as its leader.
+func (e *Exposition) appendedByLeader() map[[2]int][]Line {
+	lines := map[[2]int][]Line{} // keyed by broker and topic
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
-		appended := e.grown(p.Appended, p.Appended)
-		for _, c := range p.Copies {
+		appended := e.withHistory(p.Appended, p.Appended)
+		for _, c := range p.ReplicaLogs {
 			if slices.Contains(p.Leader.values, float64(c.Node)) {
 				at := [2]int{c.Node, p.Topic}
-				lines[at] = append(lines[at], whileLed(p, c.Node, appended))
+				lines[at] = append(lines[at], increaseWhileLeader(p, c.Node, appended))
 			}
 		}
 	}
 	return lines
 }
 
-// takenIn counts what has come to each broker as a leader: records, or their bytes.
-func takenIn(bytes bool) rows {
+// brokerIngressRows counts the records, or their bytes, that each broker appended as a leader, per
+// topic and in total.
+func brokerIngressRows(inBytes bool) rowsFunc {
 	return func(e *Exposition) (all []row) {
-		lines := e.appendedWhileLed()
-		for _, b := range e.brokers() {
+		lines := e.appendedByLeader()
+		for _, b := range e.brokerIndices() {
 			var topics []Line
 			for t := range e.Spec.Topics {
-				led, each := lines[[2]int{b, t}], 1.0
+				led, scale := lines[[2]int{b, t}], 1.0
 				if len(led) == 0 {
 					continue
 				}
-				if bytes {
-					each = RecordBytes(e.Spec, t)
+				if inBytes {
+					scale = MeanRecordBytes(e.Spec, t)
 				}
-				records := sum(led, e.Count)
-				line := Derived(func(k int) float64 { return math.Floor(each * records.At(k)) }, records)
-				topics, all = append(topics, line), append(all, e.ofNode(b, line, e.Spec.Topics[t].Name))
+				records := sumLines(led, e.Count)
+				line := Derived(func(k int) float64 { return math.Floor(scale * records.At(k)) }, records)
+				topics, all = append(topics, line), append(all, e.nodeRow(b, line, e.Spec.Topics[t].Name))
 			}
-			all = append(all, e.ofNode(b, sum(topics, e.Count)))
+			all = append(all, e.nodeRow(b, sumLines(topics, e.Count)))
 		}
 		return all
 	}
 }
 
-// RecordBytes is the mean size of a topic's records in its log, or of all producers' records if the topic gets none.
-func RecordBytes(spec *scenario.Spec, topic int) float64 {
+// MeanRecordBytes returns the mean size of a topic's records in its log. If nothing writes to the
+// topic, it returns the mean over all producers.
+func MeanRecordBytes(spec *scenario.Spec, topic int) float64 {
 	inflows := spec.Inflows(topic)
 	if len(inflows) == 0 {
 		for i := range spec.Producers {
@@ -222,52 +235,54 @@ func RecordBytes(spec *scenario.Spec, topic int) float64 {
 	return bytes / max(records, 1)
 }
 
-// eachCopy has a row for each replica, at its broker.
-func (e *Exposition) eachCopy(partitions []Partition, of func(*Partition, *Copy) Line) (all []row) {
+// replicaRows returns one row per replica, exposed by the broker that hosts the replica.
+func (e *Exposition) replicaRows(partitions []Partition, lineOf func(*Partition, *ReplicaLog) Line) (all []row) {
 	for i := range partitions {
 		p := &partitions[i]
-		for c := range p.Copies {
-			all = append(all, e.ofNode(p.Copies[c].Node, of(p, &p.Copies[c]), e.place(p)...))
+		for c := range p.ReplicaLogs {
+			all = append(all, e.nodeRow(p.ReplicaLogs[c].Node, lineOf(p, &p.ReplicaLogs[c]), e.partitionLabelValues(p)...))
 		}
 	}
 	return all
 }
 
-func ofCopies(of func(*Partition) Line) rows {
+func perReplicaRows(lineOf func(*Partition) Line) rowsFunc {
 	return func(e *Exposition) []row {
-		return e.eachCopy(e.withInternal, func(p *Partition, c *Copy) Line { return atLeader(p, c.Node, of(p)) })
+		return e.replicaRows(e.allPartitions, func(p *Partition, c *ReplicaLog) Line { return onlyAtLeader(p, c.Node, lineOf(p)) })
 	}
 }
 
-func (e *Exposition) logSizes() []row {
-	return e.eachCopy(e.Partitions, func(_ *Partition, c *Copy) Line { return c.Bytes })
+func (e *Exposition) logSizeRows() []row {
+	return e.replicaRows(e.Partitions, func(_ *Partition, c *ReplicaLog) Line { return c.Bytes })
 }
 
-// disksAs are the bytes on each broker as somebody tells them who calls the broker by a label.
-func (e *Exposition) disksAs(label func(broker int) string) []row {
-	all := e.byBroker(func(_ *Partition, c *Copy) Line { return c.Bytes })
+// diskUsageRows returns the bytes stored on each broker, as reported by an external exporter that
+// identifies the broker by the given label value.
+func (e *Exposition) diskUsageRows(label func(broker int) string) []row {
+	all := e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) Line { return c.Bytes })
 	for i := range all {
-		all[i].values, all[i].node = []string{label(all[i].node)}, exporter
+		all[i].labelValues, all[i].node = []string{label(all[i].node)}, exporterNode
 	}
 	return all
 }
 
-func (e *Exposition) logDirs() []row {
-	return e.disksAs(func(b int) string { return strconv.Itoa(e.Nodes[b].ID) })
+func (e *Exposition) logDirRows() []row {
+	return e.diskUsageRows(func(b int) string { return strconv.Itoa(e.Nodes[b].ID) })
 }
 
-func (e *Exposition) volumes() []row {
-	return e.disksAs(e.claim)
+func (e *Exposition) volumeUsageRows() []row {
+	return e.diskUsageRows(e.volumeClaimName)
 }
 
-// ofSized has what follows from the size of a volume and the bytes on it, for those whose size the scenario says.
-func ofSized(of func(size, used float64) float64) rows {
+// sizedVolumeRows returns a value computed from the capacity and the used bytes of each broker's
+// volume. It skips brokers whose disk size the scenario does not specify.
+func sizedVolumeRows(compute func(size, used float64) float64) rowsFunc {
 	return func(e *Exposition) (all []row) {
-		brokers := e.brokers()
-		for i, r := range e.volumes() {
+		brokers := e.brokerIndices()
+		for i, r := range e.volumeUsageRows() {
 			n, used := &e.Nodes[brokers[i]], r.line
 			if size := float64(e.Spec.Clusters[n.Cluster].Brokers[n.ID-1].Hardware.Disk); size > 0 {
-				r.line = Derived(func(k int) float64 { return of(size, used.At(k)) }, used)
+				r.line = Derived(func(k int) float64 { return compute(size, used.At(k)) }, used)
 				all = append(all, r)
 			}
 		}
@@ -275,76 +290,76 @@ func ofSized(of func(size, used float64) float64) rows {
 	}
 }
 
-func (e *Exposition) lastSeen() (all []row) {
-	now := Flowing(func(k int) float64 { return math.Floor((Epoch + e.At(k)).Seconds()) })
+func (e *Exposition) lastSeenRows() (all []row) {
+	now := Continuous(func(k int) float64 { return math.Floor((Epoch + e.At(k)).Seconds()) })
 	for i := range e.Nodes {
-		all = append(all, e.ofNode(i, now, "kafka", e.pod(i)))
+		all = append(all, e.nodeRow(i, now, "kafka", e.podName(i)))
 	}
 	return all
 }
 
-func (e *Exposition) active() (all []row) {
+func (e *Exposition) activeControllerRows() (all []row) {
 	for i := range e.Nodes {
-		if e.Nodes[i].Controller {
-			all = append(all, e.ofNode(i, e.Nodes[i].Active))
+		if e.Nodes[i].IsController {
+			all = append(all, e.nodeRow(i, e.Nodes[i].ActiveController))
 		}
 	}
 	return all
 }
 
-// A census is a number of a cluster.
-type census = func(e *Exposition, cluster int) Line
+// A clusterCountFunc returns a cluster-wide count, such as the number of fenced brokers.
+type clusterCountFunc = func(e *Exposition, cluster int) Line
 
-func inPartitions(of func(*Partition) Line) census {
+func sumOverPartitions(lineOf func(*Partition) Line) clusterCountFunc {
 	return func(e *Exposition, cluster int) Line {
 		var lines []Line
-		for i := range e.withInternal {
-			if p := &e.withInternal[i]; e.clusterOf(p) == cluster {
-				lines = append(lines, of(p))
+		for i := range e.allPartitions {
+			if p := &e.allPartitions[i]; e.clusterOf(p) == cluster {
+				lines = append(lines, lineOf(p))
 			}
 		}
-		return sum(lines, e.Count)
+		return sumLines(lines, e.Count)
 	}
 }
 
-func fenced(is float64) census {
+func countBrokersByFenced(fencedValue float64) clusterCountFunc {
 	return func(e *Exposition, cluster int) Line {
-		return e.overBrokers(cluster, func(n *Node) Line { return compared(n.Fenced, Flat(is), equal) })
+		return e.sumOverBrokers(cluster, func(n *Node) Line { return compareLines(n.Fenced, Constant(fencedValue), equal) })
 	}
 }
 
-func ofControllers(count census) rows {
+func perControllerRows(count clusterCountFunc) rowsFunc {
 	return func(e *Exposition) (all []row) {
 		for i := range e.Nodes {
-			if n := &e.Nodes[i]; n.Controller {
-				all = append(all, e.ofNode(i, count(e, n.Cluster)))
+			if n := &e.Nodes[i]; n.IsController {
+				all = append(all, e.nodeRow(i, count(e, n.Cluster)))
 			}
 		}
 		return all
 	}
 }
 
-func ofClusters(count census) rows {
+func perClusterRows(count clusterCountFunc) rowsFunc {
 	return func(e *Exposition) (all []row) {
 		for c := range e.Spec.Clusters {
-			all = append(all, e.ofMetadata(c, count(e, c)))
+			all = append(all, e.cachedMetadataRow(c, count(e, c)))
 		}
 		return all
 	}
 }
 
-func ofPartitions(of func(*Partition) Line) rows {
+func perPartitionRows(lineOf func(*Partition) Line) rowsFunc {
 	return func(e *Exposition) (all []row) {
-		for i := range e.withInternal {
-			p := &e.withInternal[i]
-			all = append(all, e.ofMetadata(e.clusterOf(p), of(p), e.place(p)...))
+		for i := range e.allPartitions {
+			p := &e.allPartitions[i]
+			all = append(all, e.cachedMetadataRow(e.clusterOf(p), lineOf(p), e.partitionLabelValues(p)...))
 		}
 		return all
 	}
 }
 
-func (e *Exposition) leaders() []row {
-	return ofPartitions(func(p *Partition) Line {
+func (e *Exposition) leaderIDRows() []row {
+	return perPartitionRows(func(p *Partition) Line {
 		return Derived(func(k int) float64 {
 			if leader := p.Leader.At(k); leader >= 0 {
 				return float64(e.Nodes[int(leader)].ID)
@@ -354,77 +369,81 @@ func (e *Exposition) leaders() []row {
 	})(e)
 }
 
-// A habit says what an exporter shows of something while the broker that knows it does not answer.
-type habit func(l, answers Line) Line
+// An outagePolicy determines what an exporter reports for a value while the broker that supplies
+// the value does not respond.
+type outagePolicy func(l, responds Line) Line
 
-func asks(l, answers Line) Line { return l.where(answers) }
-func remembers(l, _ Line) Line  { return l }
+func hideDuringOutage(l, responds Line) Line { return l.maskedBy(responds) }
+func keepDuringOutage(l, _ Line) Line        { return l }
 
-func ends(shown habit) rows {
+func highWatermarkRows(policy outagePolicy) rowsFunc {
 	return func(e *Exposition) (all []row) {
 		for i := range e.Partitions {
 			p := &e.Partitions[i]
-			all = append(all, row{node: exporter, cluster: e.clusterOf(p), values: e.place(p), line: shown(e.ends[i], e.reached[i])})
+			all = append(all, row{node: exporterNode, cluster: e.clusterOf(p), labelValues: e.partitionLabelValues(p), line: policy(e.highWatermarks[i], e.leaderResponds[i])})
 		}
 		return all
 	}
 }
 
-// eachRead has a row for each partition that a group reads.
-func (e *Exposition) eachRead(of func(g *Group, partition int, committed Line) Line) (all []row) {
+// groupPartitionRows returns one row for each partition that each consumer group reads.
+func (e *Exposition) groupPartitionRows(lineOf func(g *Group, partition int, committed Line) Line) (all []row) {
 	for g := range e.Groups {
-		for _, r := range e.Groups[g].Reads {
+		for _, r := range e.Groups[g].Offsets {
 			p := &e.Partitions[r.Partition]
 			all = append(all, row{
-				node: exporter, cluster: e.clusterOf(p), values: append([]string{e.Spec.Groups[g].Name}, e.place(p)...),
-				line: of(&e.Groups[g], r.Partition, r.Committed),
+				node: exporterNode, cluster: e.clusterOf(p), labelValues: append([]string{e.Spec.Groups[g].Name}, e.partitionLabelValues(p)...),
+				line: lineOf(&e.Groups[g], r.Partition, r.Committed),
 			})
 		}
 	}
 	return all
 }
 
-func offsets(shown habit) rows {
+func committedOffsetRows(policy outagePolicy) rowsFunc {
 	return func(e *Exposition) []row {
-		return e.eachRead(func(g *Group, p int, committed Line) Line {
-			return shown(e.grown(committed, e.Partitions[p].End), g.Served)
+		return e.groupPartitionRows(func(g *Group, p int, committed Line) Line {
+			return policy(e.withHistory(committed, e.Partitions[p].HighWatermark), g.CoordinatorUp)
 		})
 	}
 }
 
-func lags(shown habit) rows {
+func lagRows(policy outagePolicy) rowsFunc {
 	return func(e *Exposition) []row {
-		calm := e.calm()
-		return e.eachRead(func(g *Group, p int, committed Line) Line {
-			end := e.Partitions[p].End
-			lag := Flowing(func(k int) float64 {
-				if k <= 0 && exists(end.At(0)) {
-					k = calm
+		baseline := e.baselineScrape()
+		return e.groupPartitionRows(func(g *Group, p int, committed Line) Line {
+			end := e.Partitions[p].HighWatermark
+			lag := Continuous(func(k int) float64 {
+				if k <= 0 && hasValue(end.At(0)) {
+					k = baseline
 				}
 				return max(0, end.At(k)-committed.At(k))
 			})
-			return shown(shown(lag, e.reached[p]), g.Served)
+			return policy(policy(lag, e.leaderResponds[p]), g.CoordinatorUp)
 		})
 	}
 }
 
-// byTopic adds up rows of partitions, whose last label is their number.
-func byTopic(of rows) rows {
+// sumByTopic sums per-partition rows over each topic. The partition number must be their last
+// label.
+func sumByTopic(source rowsFunc) rowsFunc {
 	return func(e *Exposition) []row {
-		all := of(e)
+		all := source(e)
 		if len(all) == 0 {
 			return nil
 		}
-		return e.summed(all, len(all[0].values)-1)
+		return e.sumByLabelPrefix(all, len(all[0].labelValues)-1)
 	}
 }
 
-func byGroup(of rows) rows { return func(e *Exposition) []row { return e.summed(of(e), 1) } }
+func sumByGroup(source rowsFunc) rowsFunc {
+	return func(e *Exposition) []row { return e.sumByLabelPrefix(source(e), 1) }
+}
 
-func (e *Exposition) sent() (all []row) {
-	for i, sent := range e.Sent {
+func (e *Exposition) ackedRecordRows() (all []row) {
+	for i, acked := range e.AckedRecords {
 		p := &e.Spec.Producers[i]
-		all = append(all, row{node: exporter, cluster: e.Spec.Topics[p.Topic].Cluster, values: []string{p.Name}, line: e.grown(sent, sent)})
+		all = append(all, row{node: exporterNode, cluster: e.Spec.Topics[p.Topic].Cluster, labelValues: []string{p.Name}, line: e.withHistory(acked, acked)})
 	}
 	return all
 }

@@ -1,5 +1,6 @@
-// Package scrape is what Prometheus would have scraped of one run: how brokers, partitions and groups stood at each
-// scrape, as a plane takes it down (Run), and what the exporters call that (Families).
+// Package scrape models what Prometheus would have scraped during one run. A simulation model
+// records the state of brokers, partitions and consumer groups at each scrape in a Run, and
+// Families maps that state to the metric names that exporters use.
 package scrape
 
 import (
@@ -13,144 +14,152 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Clock says when a run is scraped. Scrapes 1 to Count−1 fall into its load; scrape 0 has the cluster as it was
-// just before.
+// A Clock defines the times at which a run is scraped. Scrapes 1 to Count−1 fall within the load
+// phase, and scrape 0 shows the cluster just before it.
 type Clock struct {
-	Start, Step time.Duration // Start, that of scrape 0, is below 0
+	Start, Step time.Duration // Start is the time of scrape 0 and is negative
 	Count       int
 
-	metadataAge time.Duration // of kafka_exporter's metadata at scrape 0
+	metadataAge time.Duration // age of kafka_exporter's cached metadata at scrape 0
 }
 
-// grain is what the times of scrapes are multiples of: the batch plane looks at itself so often.
-const grain = 50 * time.Millisecond
+// timeResolution is the interval at which the batch model samples its state. Scrape times are
+// multiples of it.
+const timeResolution = 50 * time.Millisecond
 
-// NewClock draws the phase of a run's scrapes: a fault does not wait for one.
+// NewClock returns the scrape times of a run. Their phase is random, because faults are not
+// synchronized with scrapes.
 func NewClock(spec *scenario.Spec, seed uint64) Clock {
-	step := spec.Scrape.Every()
-	draws := rng.New(seed, "prometheus", "phase")
-	c := Clock{Start: draws.UniformDuration(0, min(step, spec.Duration)-1).Truncate(grain) - step, Step: step}
-	c.Count, c.metadataAge = c.From(spec.Duration), draws.UniformDuration(0, metadataRefresh-1)
+	step := spec.Scrape.EffectiveInterval()
+	stream := rng.New(seed, "prometheus", "phase")
+	c := Clock{Start: stream.UniformDuration(0, min(step, spec.Duration)-1).Truncate(timeResolution) - step, Step: step}
+	c.Count, c.metadataAge = c.FirstScrapeFrom(spec.Duration), stream.UniformDuration(0, metadataRefresh-1)
 	return c
 }
 
-// At is the time of a scrape since the start of the run.
+// At returns the time of scrape k, relative to the start of the run.
 func (c Clock) At(k int) time.Duration { return c.Start + time.Duration(k)*c.Step }
 
-// From is the first scrape at a time of the run or after it.
-func (c Clock) From(at time.Duration) int {
+// FirstScrapeFrom returns the index of the first scrape at or after the given time.
+func (c Clock) FirstScrapeFrom(at time.Duration) int {
 	return int((min(at, scenario.Forever/2) - c.Start + c.Step - 1) / c.Step)
 }
 
-// mostSamples is how many committed offsets of a run are kept, in 1 GiB.
-const mostSamples = 1 << 27
+// maxOffsetSamples is the maximum number of committed offset samples stored for one run. They take
+// 1 GiB.
+const maxOffsetSamples = 1 << 27
 
-// Affordable says why a scenario's scrapes do not fit into memory.
-func Affordable(spec *scenario.Spec) error {
-	read := len(spec.Topics)
+// CheckMemoryLimit returns an error if the scrapes of a scenario would need too much memory.
+func CheckMemoryLimit(spec *scenario.Spec) error {
+	partitionCount := len(spec.Topics)
 	for g := range spec.Groups {
 		for _, t := range spec.Groups[g].Topics {
-			read += spec.Topics[t].Partitions
+			partitionCount += spec.Topics[t].Partitions
 		}
 	}
-	if scrapes := int(spec.Duration / spec.Scrape.Every()); scrapes*read > mostSamples {
+	if scrapes := int(spec.Duration / spec.Scrape.EffectiveInterval()); scrapes*partitionCount > maxOffsetSamples {
 		return fmt.Errorf("scenario %s: alert rules would be evaluated on %d scrapes of %d partitions, which is too much; "+
-			"simulate a shorter time, or scrape less often, as with --set scrape.interval=1min", spec.Name, scrapes, read)
+			"simulate a shorter time, or scrape less often, as with --set scrape.interval=1min", spec.Name, scrapes, partitionCount)
 	}
 	return nil
 }
 
-// A Run is how everything stood at the scrapes of one replication. A flowing line answers for scrapes before 0 too.
+// A Run holds the state of the clusters at each scrape of one replication. A Line made by
+// Continuous must also return values for scrapes before 0.
 type Run struct {
-	Spec *scenario.Spec // with the faults that the replication has drawn
+	Spec *scenario.Spec // includes the random faults drawn for this replication
 	Clock
-	Nodes      []Node      // the brokers through all clusters, then dedicated controllers
-	Partitions []Partition // by topic and number
-	Groups     []Group     // as in Spec.Groups
-	Sent       []Line      // acknowledged records, as in Spec.Producers
+	Nodes        []Node      // the brokers of all clusters, followed by the dedicated controllers
+	Partitions   []Partition // ordered by topic and partition number
+	Groups       []Group     // indexed like Spec.Groups
+	AckedRecords []Line      // acknowledged records so far, indexed like Spec.Producers
 
 	// WithoutFaults simulates the same replication without its faults. It may be nil.
 	WithoutFaults func(context.Context) (*Run, error)
 
-	DiskFull   time.Duration // when the first disk was full; 0 if none was
-	Overloaded bool          // some broker had more load than it could handle
-	Dropped    bool          // producers dropped records or gave up on them
+	DiskFullAt        time.Duration // when the first disk became full; 0 if none did
+	Overloaded        bool          // some broker had more load than it could handle
+	HasDroppedRecords bool          // producers dropped records or gave up on them
 	// HasMaintenance is true if the run has deploys and restarts that Spec.Faults does not list.
 	HasMaintenance bool
 
-	internal []internalTopic
+	internalTopics []internalTopic
 }
 
-// A Node is the process of a broker, of a controller or of both.
+// A Node is a Kafka server process: a broker, a controller or both.
 type Node struct {
-	Cluster, ID        int
-	Broker, Controller bool
+	Cluster, ID            int
+	IsBroker, IsController bool
 
-	Up     Line // 1: it runs and is not paused
-	Active Line // 1: it is the active controller
-	Fenced Line // 1: controllers have fenced the broker
-	State  Line // one of the broker's states below
+	Up               Line // 1 while the process is running and not paused
+	ActiveController Line // 1 while the node is the active controller
+	Fenced           Line // 1 while the controller has fenced the broker
+	State            Line // BrokerStarting, BrokerRunning or BrokerStopping
 
 	Incarnation Line    // changes when the broker's process restarts
-	Stalls      []Stall // of the broker
+	Stalls      []Stall // periods in which the broker was unresponsive
 
-	HandlersIdle, NetworkIdle Line // share of the time of its I/O threads and network threads since the last scrape
-	Queue                     Line // requests that wait for an I/O thread
+	HandlersIdle, NetworkIdle Line // idle fraction of the I/O threads and the network threads since the previous scrape
+	RequestQueueSize          Line // number of requests waiting for an I/O thread
 }
 
-// States of a broker, by their numbers in org.apache.kafka.metadata.BrokerState.
+// Broker states, numbered as in org.apache.kafka.metadata.BrokerState.
 const (
-	Starting = 1
-	Running  = 3
-	Stopping = 6
+	BrokerStarting = 1
+	BrokerRunning  = 3
+	BrokerStopping = 6
 )
 
-// FullQueue is the default of queued.max.requests, at which network threads stop reading.
-const FullQueue = 500
+// MaxQueuedRequests is the default of queued.max.requests. Network threads stop reading when the
+// request queue reaches this size.
+const MaxQueuedRequests = 500
 
-// NoLeader is the leader of a partition that has none.
+// NoLeader is the value of Partition.Leader while the partition has no leader.
 const NoLeader = -1
 
-// A Partition is one of a topic of the scenario. None of its lines has a value while it does not exist.
+// A Partition holds the state of one partition at each scrape. All its lines are NaN while the
+// partition does not exist.
 type Partition struct {
 	Topic, Number int
 
-	Leader, Preferred        Line // places in Run.Nodes, as controllers have registered them
-	Replicas, InSync, MinISR Line // Replicas excludes Adding, as the brokers' metrics do
-	Adding                   Line // replicas that a running reassignment adds
-	End                      Line // its high watermark
-	Appended                 Line // records that its leaders have appended, committed or not
-	Shrinks, Expands         Line // of its ISR, since the start
-	Unclean                  Line // elections
-	Copies                   []Copy
+	Leader, PreferredLeader       Line // indices into Run.Nodes, according to the controller's metadata
+	ReplicaCount, ISRSize, MinISR Line // ReplicaCount excludes AddingReplicas, as the brokers' metrics do
+	AddingReplicas                Line // number of replicas that a running reassignment is adding
+	HighWatermark                 Line
+	Appended                      Line // records that the partition's leaders have appended, committed or not
+	ISRShrinks, ISRExpands        Line // cumulative counts since the start of the run
+	UncleanElections              Line // cumulative count since the start of the run
+	ReplicaLogs                   []ReplicaLog
 
-	internal *internalTopic // if not nil, Topic, End and Appended are unset
+	internal *internalTopic // set for a partition of an internal topic; Topic, HighWatermark and Appended are then unset
 }
 
-// A Copy is a replica of a partition.
-type Copy struct {
+// A ReplicaLog holds the log size of one replica of a partition, and the node that stores it.
+type ReplicaLog struct {
 	Node  int
 	Bytes Line
 }
 
-// A Group is a consumer group.
+// A Group holds the state of a consumer group at each scrape.
 type Group struct {
-	Served  Line // 1: its coordinator answers
-	Members Line // that the coordinator knows
-	Behind  Line // seconds: the age of the oldest record that it has not processed
-	Reads   []Read
+	CoordinatorUp Line // 1 while the group's coordinator responds
+	Members       Line // number of members according to the coordinator
+	LagSeconds    Line // age of the oldest record that the group has not processed
+	Offsets       []GroupOffset
 }
 
-// A Read is where a group stands in a partition.
-type Read struct {
-	Partition int // place in Run.Partitions
+// A GroupOffset holds a consumer group's committed offset in one partition.
+type GroupOffset struct {
+	Partition int // index into Run.Partitions
 	Committed Line
 }
 
-// Past is for how long a cluster has been as it is at the start of a run, for rules that look back: a week and more.
-const Past = 8 * 24 * time.Hour
+// HistoryLength is how long a cluster is assumed to have been in its initial state before a run
+// starts. It exceeds a week, for alerting rules that look that far back.
+const HistoryLength = 8 * 24 * time.Hour
 
-// FirstFault is when the first fault begins; false: the load is over before any does.
+// FirstFault returns the start time of the first fault, and false if no fault starts before the
+// load ends.
 func (r *Run) FirstFault() (time.Duration, bool) {
 	first := scenario.Forever
 	for i := range r.Spec.Faults {
@@ -159,49 +168,51 @@ func (r *Run) FirstFault() (time.Duration, bool) {
 	return first, first < r.Spec.Duration
 }
 
-// calm is the scrape that tells how the cluster was in the past: the last one of the first minute, before
-// anything breaks. It is 0 where there is none, or so early that hardly a record has come.
-func (r *Run) calm() int {
+// baselineScrape returns the scrape that represents the cluster's state before the run: the last
+// one within the first minute and before any fault. It returns 0 if there is no such scrape, or if
+// it is so early that hardly any records have been produced.
+func (r *Run) baselineScrape() int {
 	first, _ := r.FirstFault()
-	k := min(r.From(min(first, time.Minute)), r.Count) - 1
+	k := min(r.FirstScrapeFrom(min(first, time.Minute)), r.Count) - 1
 	if k < 1 || r.At(k) < 2*time.Second {
 		return 0
 	}
 	return k
 }
 
-// grown gives a count a past, in which it grew as another one does at the start and was behind it by as much.
-func (r *Run) grown(count, like Line) Line {
-	k, behind := r.calm(), 0.0
+// withHistory extends a counter into the time before the run. In that time the counter grows at the
+// initial rate of reference, and trails reference by the same amount as at the baseline scrape.
+func (r *Run) withHistory(counter, reference Line) Line {
+	k, behind := r.baselineScrape(), 0.0
 	if k > 0 {
-		behind = like.At(k) - count.At(k)
+		behind = reference.At(k) - counter.At(k)
 	} else {
 		k = r.Count - 1
 	}
-	rate := like.At(k) / max(r.At(k).Seconds(), 1)
-	if !(rate > 0) || math.IsNaN(like.At(0)) {
-		return count
+	rate := reference.At(k) / max(r.At(k).Seconds(), 1)
+	if !(rate > 0) || math.IsNaN(reference.At(0)) {
+		return counter
 	}
-	before := math.Floor(rate * Past.Seconds())
-	return Flowing(func(k int) float64 {
+	before := math.Floor(rate * HistoryLength.Seconds())
+	return Continuous(func(k int) float64 {
 		if k > 0 {
-			return before + count.At(k)
+			return before + counter.At(k)
 		}
 		return max(0, before+math.Floor(rate*r.At(k).Seconds())-behind)
 	})
 }
 
-// A Span is a time of a run, with both ends.
+// A Span is a time interval within a run. Both ends are inclusive.
 type Span struct{ From, To time.Duration }
 
-// Broken is when something is: from the start of each fault until the first scrape after its end at which all is
-// well again.
-func (r *Run) Broken() []Span {
+// DegradedSpans returns one span per fault. It lasts from the start of the fault until the first
+// scrape after its end at which the cluster has recovered.
+func (r *Run) DegradedSpans() []Span {
 	var all []Span
 	for i := range r.Spec.Faults {
 		f := &r.Spec.Faults[i]
-		k, before := r.From(f.At+min(r.lasts(f), r.Spec.Duration)), max(r.From(f.At)-1, 0)
-		for k < r.Count && !r.well(k, before) {
+		k, before := r.FirstScrapeFrom(f.At+min(r.nominalFaultDuration(f), r.Spec.Duration)), max(r.FirstScrapeFrom(f.At)-1, 0)
+		for k < r.Count && !r.hasRecovered(k, before) {
 			k++
 		}
 		all = append(all, Span{f.At, r.At(k)})
@@ -209,31 +220,32 @@ func (r *Run) Broken() []Span {
 	return all
 }
 
-// lasts is how long a fault does by its own keys.
-func (r *Run) lasts(f *scenario.Fault) time.Duration {
+// nominalFaultDuration returns how long a fault lasts according to its configuration.
+func (r *Run) nominalFaultDuration(f *scenario.Fault) time.Duration {
 	switch {
 	case f.Kind != scenario.RollingRestart:
 		return f.Duration
 	case f.Target.Kind == scenario.TargetMember:
 		g := &r.Spec.Groups[f.Target.Group]
-		return time.Duration(g.MostPods()) * (f.Duration + g.Startup + f.Pause)
+		return time.Duration(g.MaxPods()) * (f.Duration + g.Startup + f.Pause)
 	}
 	c := &r.Spec.Clusters[f.Target.Cluster]
 	return time.Duration(len(c.Brokers)) * (max(f.Duration, c.Config.SessionTimeout) + c.Brokers[0].Hardware.CleanLoad.P99 + f.Pause)
 }
 
-// well reports whether nothing is worse at a scrape than at an earlier one.
-func (r *Run) well(k, before int) bool {
-	const usual = 1 // second that a group is behind more or less, without anybody noticing
+// hasRecovered reports whether the nodes, the ISRs and the consumer lag at scrape k are no worse
+// than at the earlier scrape before.
+func (r *Run) hasRecovered(k, before int) bool {
+	const lagToleranceSeconds = 1 // normal fluctuation of a group's lag
 	for i := range r.Nodes {
 		if n := &r.Nodes[i]; n.Up.At(k) < n.Up.At(before) || n.Fenced.At(k) > n.Fenced.At(before) {
 			return false
 		}
 	}
 	for i := range r.Partitions {
-		if p := &r.Partitions[i]; p.InSync.At(k) < min(p.InSync.At(before), p.Replicas.At(k)) || p.Adding.At(k) > p.Adding.At(before) {
+		if p := &r.Partitions[i]; p.ISRSize.At(k) < min(p.ISRSize.At(before), p.ReplicaCount.At(k)) || p.AddingReplicas.At(k) > p.AddingReplicas.At(before) {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Behind.At(k) > 2*g.Behind.At(before)+usual })
+	return !slices.ContainsFunc(r.Groups, func(g Group) bool { return g.LagSeconds.At(k) > 2*g.LagSeconds.At(before)+lagToleranceSeconds })
 }

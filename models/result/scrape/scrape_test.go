@@ -12,8 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestSeriesPage holds docs/series.md to the table of names. GOLDEN=update writes it again.
-func TestSeriesPage(t *testing.T) {
+// TestSeriesDocIsUpToDate checks that docs/series.md matches scrape.Families. GOLDEN=update
+// regenerates the page.
+func TestSeriesDocIsUpToDate(t *testing.T) {
 	t.Parallel()
 	const page, mark = "../../../docs/series.md", "<!-- series: written by a test -->\n"
 	text, err := os.ReadFile(page)
@@ -31,7 +32,7 @@ func TestSeriesPage(t *testing.T) {
 			}
 			want += "\n## " + heading + "\n\n| series | labels | |\n|---|---|---|\n"
 		}
-		want += fmt.Sprintf("| `%s` | %s | %s |\n", f.Name, strings.Join(f.Labels, ", "), f.Meaning)
+		want += fmt.Sprintf("| `%s` | %s | %s |\n", f.Name, strings.Join(f.Labels, ", "), f.Description)
 	}
 	if os.Getenv("GOLDEN") == "update" {
 		text = []byte(want)
@@ -44,11 +45,12 @@ func TestSeriesPage(t *testing.T) {
 	}
 }
 
-// TestWhatIsExportedCanBeAlertedOn: a name that `run --metrics` writes is one that rules see.
-func TestWhatIsExportedCanBeAlertedOn(t *testing.T) {
+// TestExportedMetricsAreAvailableToAlertRules checks that alerting rules can query every metric
+// name that `run --metrics` writes.
+func TestExportedMetricsAreAvailableToAlertRules(t *testing.T) {
 	t.Parallel()
 	for _, m := range scenario.Metrics() {
-		for _, k := range m.Kafka {
+		for _, k := range m.KafkaNames {
 			if !slices.ContainsFunc(scrape.Families(), func(f scrape.Family) bool { return strings.TrimSuffix(f.Name, "_total") == k.Name }) {
 				t.Errorf("no family is called %s", k.Name)
 			}
@@ -56,7 +58,7 @@ func TestWhatIsExportedCanBeAlertedOn(t *testing.T) {
 	}
 }
 
-func TestALineKeepsItsChanges(t *testing.T) {
+func TestDerivedLineTracksValueChanges(t *testing.T) {
 	t.Parallel()
 	values := []float64{3, 3, 3, math.NaN(), math.NaN(), 2, 2, 3}
 	var l scrape.Line
@@ -71,7 +73,7 @@ func TestALineKeepsItsChanges(t *testing.T) {
 		}
 		for to := max(from, 0); to < len(values); to++ {
 			changes := slices.ContainsFunc(values[max(from, 0):to+1], func(v float64) bool { return fmt.Sprint(v) != fmt.Sprint(first) })
-			if double.Steady(from, to) == changes {
+			if double.IsConstant(from, to) == changes {
 				t.Errorf("from %d to %d it is steady: %v", from, to, !changes)
 			}
 		}

@@ -6,15 +6,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Label is a label as a metric's name has it.
+// Label formats a label as it appears in a metric name: {key=value}.
 func Label(key, value string) string { return "{" + key + "=" + value + "}" }
 
-// within is a label of what several clusters may have alike, such as their broker 1.
-func within(cluster, key, value string) string {
+// clusterLabel formats a label together with a cluster label, for names that are not unique across
+// clusters, such as broker 1.
+func clusterLabel(cluster, key, value string) string {
 	return "{cluster=" + cluster + "," + key + "=" + value + "}"
 }
 
-// brokerLabels are those of all brokers, one cluster after the other.
+// brokerLabels returns the label of every broker, cluster by cluster.
 func brokerLabels(spec *scenario.Spec) []string {
 	var labels []string
 	for i := range spec.Clusters {
@@ -25,25 +26,25 @@ func brokerLabels(spec *scenario.Spec) []string {
 				labels = append(labels, Label("broker", number))
 				continue
 			}
-			labels = append(labels, within(c.Name, "broker", number))
+			labels = append(labels, clusterLabel(c.Name, "broker", number))
 		}
 	}
 	return labels
 }
 
-// topicLabels are those of all topics: a name that several clusters have is told with its
-// cluster.
+// topicLabels returns the label of every topic. It includes the cluster if several clusters have a
+// topic with the same name.
 func topicLabels(spec *scenario.Spec) []string {
-	named := make(map[string]int, len(spec.Topics))
+	nameCounts := make(map[string]int, len(spec.Topics))
 	for i := range spec.Topics {
-		named[spec.Topics[i].Name]++
+		nameCounts[spec.Topics[i].Name]++
 	}
 	labels := make([]string, len(spec.Topics))
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		labels[i] = Label("topic", t.Name)
-		if named[t.Name] > 1 {
-			labels[i] = within(spec.Clusters[t.Cluster].Name, "topic", t.Name)
+		if nameCounts[t.Name] > 1 {
+			labels[i] = clusterLabel(spec.Clusters[t.Cluster].Name, "topic", t.Name)
 		}
 	}
 	return labels

@@ -9,35 +9,38 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// MostLagLines is how many partitions that groups read have a line of the committed lag
-// each. Where there are more, each topic has one; where these are too many, each group.
-const MostLagLines = 64
+// MaxLagSeries is the maximum number of per-partition series of committed lag. If groups consume
+// more partitions than this, there is one series per group and topic instead. If those are also too
+// many, there is one series per group.
+const MaxLagSeries = 64
 
-// lagLines places the lines of the committed lag.
-type lagLines struct {
-	at    int        // the first
-	shown []lagShown // what has a line; empty: each group has
+// lagLayout maps groups, topics and partitions to their series of committed lag.
+type lagLayout struct {
+	firstIndex int      // index of the first series of committed lag
+	keys       []lagKey // one key per series; empty if there is one series per group
 }
 
-// A lagShown is what a line shows of a group: a partition, or with allPartitions a topic.
-type lagShown struct{ group, topic, partition int }
+// A lagKey identifies a series of committed lag. It covers a whole topic if partition is
+// allPartitions.
+type lagKey struct{ group, topic, partition int }
 
 const allPartitions = -1
 
-// newLagLines places lines for the committed lag behind at others, and names them.
-func newLagLines(spec *scenario.Spec, at int) (l lagLines, names []string) {
-	l.at = at
-	if l.shown = shownLag(spec, true); l.shown == nil {
-		l.shown = shownLag(spec, false)
+// newLagLayout lays out the series of committed lag starting at firstIndex, and returns their
+// names.
+func newLagLayout(spec *scenario.Spec, firstIndex int) (l lagLayout, names []string) {
+	l.firstIndex = firstIndex
+	if l.keys = lagKeys(spec, true); l.keys == nil {
+		l.keys = lagKeys(spec, false)
 	}
-	for _, x := range l.shown {
+	for _, x := range l.keys {
 		name := fmt.Sprintf("lag.committed{group=%s,topic=%s", spec.Groups[x.group].Name, spec.Topics[x.topic].Name)
 		if x.partition != allPartitions {
 			name += fmt.Sprintf(",partition=%d", x.partition)
 		}
 		names = append(names, name+"}")
 	}
-	if l.shown == nil {
+	if l.keys == nil {
 		for g := range spec.Groups {
 			names = append(names, "lag.committed"+Label("group", spec.Groups[g].Name))
 		}
@@ -45,47 +48,49 @@ func newLagLines(spec *scenario.Spec, at int) (l lagLines, names []string) {
 	return l, names
 }
 
-// shownLag lists what groups read, by partition or by topic; nil where that is too much.
-func shownLag(spec *scenario.Spec, each bool) []lagShown {
-	var shown []lagShown
+// lagKeys returns a key for each partition, or for each topic, that each group consumes. It returns
+// nil if there would be more than MaxLagSeries keys.
+func lagKeys(spec *scenario.Spec, perPartition bool) []lagKey {
+	var keys []lagKey
 	for g := range spec.Groups {
 		for _, t := range spec.Groups[g].Topics {
 			first, count := allPartitions, 1
-			if each {
+			if perPartition {
 				first, count = 0, spec.Topics[t].Partitions
 			}
-			if len(shown)+count > MostLagLines {
+			if len(keys)+count > MaxLagSeries {
 				return nil
 			}
 			for p := range count {
-				shown = append(shown, lagShown{g, t, first + p})
+				keys = append(keys, lagKey{g, t, first + p})
 			}
 		}
 	}
-	return shown
+	return keys
 }
 
-// CommittedLag is the line that a partition's committed lag adds to; false where it has
-// none, as one that was added during the run.
-func (l *Lines) CommittedLag(group, topic, partition int) (line int, has bool) {
-	if l.lag.shown == nil {
-		return l.lag.at + group, true
+// CommittedLagIndex returns the index of the series that includes a partition's committed lag. It
+// returns false if there is none, as for a partition that was added during the run.
+func (l *SeriesLayout) CommittedLagIndex(group, topic, partition int) (index int, ok bool) {
+	if l.lag.keys == nil {
+		return l.lag.firstIndex + group, true
 	}
-	i := slices.IndexFunc(l.lag.shown, func(x lagShown) bool {
+	i := slices.IndexFunc(l.lag.keys, func(x lagKey) bool {
 		return x.group == group && x.topic == topic && (x.partition == partition || x.partition == allPartitions)
 	})
-	return l.lag.at + i, i >= 0
+	return l.lag.firstIndex + i, i >= 0
 }
 
-// LagByPartition reports whether each partition that groups read has a line of its own.
-func (l *Lines) LagByPartition() bool {
-	return len(l.lag.shown) > 0 && l.lag.shown[0].partition != allPartitions
+// LagByPartition reports whether every consumed partition has its own series of committed lag.
+func (l *SeriesLayout) LagByPartition() bool {
+	return len(l.lag.keys) > 0 && l.lag.keys[0].partition != allPartitions
 }
 
-// AddTo adds to a point of a line to which several partitions add.
-func AddTo(line *result.Series, at int, more int64) {
-	if math.IsNaN(line.Values[at]) {
-		line.Values[at] = 0
+// AddToSeries adds delta to one point of a series that sums several partitions. A NaN point counts
+// as 0.
+func AddToSeries(series *result.Series, point int, delta int64) {
+	if math.IsNaN(series.Values[point]) {
+		series.Values[point] = 0
 	}
-	line.Values[at] += float64(more)
+	series.Values[point] += float64(delta)
 }

@@ -9,30 +9,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestCommittedLagStaysLight: each partition that a group reads has a line, or each topic
-// where partitions are too many, or each group where topics are.
-func TestCommittedLagStaysLight(t *testing.T) {
+// TestCommittedLagSeriesCountIsBounded checks that committed lag has one series per consumed
+// partition, or per topic if there are too many partitions, or per group if there are too many
+// topics.
+func TestCommittedLagSeriesCountIsBounded(t *testing.T) {
 	for _, c := range []struct {
 		topics, partitions int
 		want               []string
 	}{
 		{1, 2, []string{"lag.committed{group=g,topic=t0,partition=0}", "lag.committed{group=g,topic=t0,partition=1}"}},
 		{2, 2000, []string{"lag.committed{group=g,topic=t0}", "lag.committed{group=g,topic=t1}"}},
-		{MostLagLines + 1, 1, []string{"lag.committed{group=g}"}},
+		{MaxLagSeries + 1, 1, []string{"lag.committed{group=g}"}},
 	} {
 		spec := &scenario.Spec{Clusters: make([]scenario.Cluster, 1), Groups: []scenario.Group{{Name: "g"}}}
 		for i := range c.topics {
 			spec.Topics = append(spec.Topics, scenario.Topic{Name: fmt.Sprint("t", i), Partitions: c.partitions})
 			spec.Groups[0].Topics = append(spec.Groups[0].Topics, i)
 		}
-		l := NewLines(spec)
+		l := NewSeriesLayout(spec)
 		first := slices.IndexFunc(l.Names, func(name string) bool { return strings.HasPrefix(name, "lag.committed") })
 		if got := l.Names[first:]; !slices.Equal(got, c.want) {
 			t.Errorf("%d topics of %d partitions: %v, want %v", c.topics, c.partitions, got, c.want)
 		}
-		line, has := l.CommittedLag(0, c.topics-1, c.partitions-1)
-		if want := len(l.Names) - 1; !has || line != want {
-			t.Errorf("%d topics of %d partitions: the last one is in line %d, want %d", c.topics, c.partitions, line, want)
+		index, ok := l.CommittedLagIndex(0, c.topics-1, c.partitions-1)
+		if want := len(l.Names) - 1; !ok || index != want {
+			t.Errorf("%d topics of %d partitions: the last one is in line %d, want %d", c.topics, c.partitions, index, want)
 		}
 	}
 }

@@ -2,68 +2,70 @@ package tally
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
-// Lines that every replication has, before those of the groups, which Lines places.
+// Indices of the time series that every replication has. SeriesLayout places the other series after
+// them.
 const (
-	LineGenerated = iota // records/s, over the step
-	LineAcked
-	LineLeaderless // partitions
-	LineUnderReplicated
-	lineGroups
+	SeriesGenerated = iota // records/s, averaged over one grid step
+	SeriesAcked
+	SeriesLeaderless // number of partitions without a leader
+	SeriesUnderReplicated
+	firstGroupSeries
 )
 
-// Lines of a group.
+// Offsets of the time series of one consumer group, for SeriesLayout.GroupIndex.
 const (
-	LineLagRecords = iota
-	LineLagTime
-	linesOfGroup
+	SeriesLagRecords = iota
+	SeriesLagTime
+	seriesPerGroup
 )
 
-// Lines of a broker.
+// Offsets of the time series of one broker, for SeriesLayout.BrokerIndex.
 const (
-	LineLeaders = iota // partitions that it leads
-	LineIn             // bytes/s, over the step
-	LineOut
-	LineWritten
-	linesOfBroker
+	SeriesLeaders   = iota // number of partitions that the broker leads
+	SeriesNetworkIn        // bytes/s, averaged over one grid step
+	SeriesNetworkOut
+	SeriesDiskWrite
+	seriesPerBroker
 )
 
-// MostBrokerLines is how many brokers have lines of their own: more cannot be told
-// apart in a picture.
-const MostBrokerLines = 24
+// MaxBrokersWithSeries is the largest number of brokers for which per-broker time series are
+// recorded. A chart with more lines would be unreadable.
+const MaxBrokersWithSeries = 24
 
-// Lines says where a replication's time lines stand, simulated or measured.
-type Lines struct {
-	Names    []string
-	groups   int
-	brokers  int // that have lines
-	brokerAt int
-	lag      lagLines
-	services int // where those of requests and services begin
+// SeriesLayout assigns a name and an index to each time series of a replication, simulated or
+// measured.
+type SeriesLayout struct {
+	Names              []string
+	groupCount         int
+	brokerCount        int // number of brokers that have time series
+	firstBrokerSeries  int
+	lag                lagLayout
+	firstServiceSeries int // index of the first series about requests and services
 }
 
-// NewLines names the lines of a scenario.
-func NewLines(spec *scenario.Spec) Lines {
-	l := Lines{
-		Names:  []string{"records.generated", "records.acked", "leaderless", "under_replicated"},
-		groups: len(spec.Groups),
+// NewSeriesLayout returns the layout of a scenario's time series.
+func NewSeriesLayout(spec *scenario.Spec) SeriesLayout {
+	l := SeriesLayout{
+		Names:      []string{"records.generated", "records.acked", "leaderless", "under_replicated"},
+		groupCount: len(spec.Groups),
 	}
 	for g := range spec.Groups {
 		label := Label("group", spec.Groups[g].Name)
 		l.Names = append(l.Names, "lag.records"+label, "lag.time"+label)
 	}
 	l.Names = append(l.Names, "records.delivered", "under_min_isr")
-	l.brokerAt = len(l.Names)
+	l.firstBrokerSeries = len(l.Names)
 	brokers := brokerLabels(spec)
-	if n := len(brokers); n <= MostBrokerLines {
-		l.brokers = n
+	if n := len(brokers); n <= MaxBrokersWithSeries {
+		l.brokerCount = n
 	}
-	for _, label := range brokers[:l.brokers] {
+	for _, label := range brokers[:l.brokerCount] {
 		l.Names = append(l.Names, "leaders"+label, "network.in"+label, "network.out"+label, "disk.write"+label)
 	}
 	var lag []string
-	l.lag, lag = newLagLines(spec, len(l.Names))
+	l.lag, lag = newLagLayout(spec, len(l.Names))
 	l.Names = append(l.Names, lag...)
-	l.services = len(l.Names)
+	l.firstServiceSeries = len(l.Names)
 	if len(spec.Services) > 0 {
 		l.Names = append(l.Names, "requests.total", "requests.answered")
 	}
@@ -73,24 +75,32 @@ func NewLines(spec *scenario.Spec) Lines {
 	return l
 }
 
-// Group is where a group's line stands.
-func (l *Lines) Group(g, line int) int { return lineGroups + linesOfGroup*g + line }
+// GroupIndex returns the index of a series of group g. offset is SeriesLagRecords or SeriesLagTime.
+func (l *SeriesLayout) GroupIndex(g, offset int) int {
+	return firstGroupSeries + seriesPerGroup*g + offset
+}
 
-// Delivered is where the rate of delivered records stands: those that the last of
-// the groups that read them has processed.
-func (l *Lines) Delivered() int { return lineGroups + linesOfGroup*l.groups }
+// DeliveredIndex returns the index of the series of delivered records per second. A record is
+// delivered once every group that consumes it has processed it.
+func (l *SeriesLayout) DeliveredIndex() int { return firstGroupSeries + seriesPerGroup*l.groupCount }
 
-// UnderMinISR is where the number of partitions below min.insync.replicas stands.
-func (l *Lines) UnderMinISR() int { return l.Delivered() + 1 }
+// UnderMinISRIndex returns the index of the series that counts partitions below
+// min.insync.replicas.
+func (l *SeriesLayout) UnderMinISRIndex() int { return l.DeliveredIndex() + 1 }
 
-// Brokers is how many brokers have lines: all, or none where they are too many.
-func (l *Lines) Brokers() int { return l.brokers }
+// BrokerCount returns the number of brokers that have time series: all of them, or 0 if there are
+// more than MaxBrokersWithSeries.
+func (l *SeriesLayout) BrokerCount() int { return l.brokerCount }
 
-// Broker is where a line of broker b, from 0 and through all clusters, stands.
-func (l *Lines) Broker(b, line int) int { return l.brokerAt + linesOfBroker*b + line }
+// BrokerIndex returns the index of a series of broker b. Brokers are numbered from 0 across all
+// clusters.
+func (l *SeriesLayout) BrokerIndex(b, offset int) int {
+	return l.firstBrokerSeries + seriesPerBroker*b + offset
+}
 
-// Requests is where the rate of requests stands, before that of answers; there are both where there are services.
-func (l *Lines) Requests() int { return l.services }
+// RequestsIndex returns the index of the series of requests per second. The series of answered
+// requests follows it. Both exist only if the scenario has services.
+func (l *SeriesLayout) RequestsIndex() int { return l.firstServiceSeries }
 
-// Service is where the share of a service's threads that are busy stands.
-func (l *Lines) Service(i int) int { return l.services + 2 + i }
+// ServiceIndex returns the index of the series with the fraction of busy threads in service i.
+func (l *SeriesLayout) ServiceIndex(i int) int { return l.firstServiceSeries + 2 + i }

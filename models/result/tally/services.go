@@ -1,34 +1,34 @@
 package tally
 
-// services lists what became of requests, and how busy services were.
-func (s *Sheet) services(l *list) {
-	var all Requests
-	for i := range s.Requests {
-		r := &s.Requests[i]
-		if len(s.Spec.PublishersBehind(s.Spec.Requests[i].To)) == 0 { // stores have it when it is answered
-			r.Age = r.Latency
+// addServiceMetrics adds the outcomes of service requests and the utilization of each service.
+func (c *Counts) addServiceMetrics(l *observationList) {
+	var all RequestCounts
+	for i := range c.Requests {
+		r := &c.Requests[i]
+		if len(c.Spec.ReachablePublishers(c.Spec.Requests[i].To)) == 0 { // without Kafka in the path, a write is visible as soon as it is answered
+			r.ViewAge = r.Latency
 		}
 		all.add(r)
 	}
-	l.requests("", &all, len(s.Requests) > 0)
-	for i := range s.Requests {
-		l.requests(Label("caller", s.Spec.Requests[i].Name), &s.Requests[i], true)
+	l.addRequestCounts("", &all, len(c.Requests) > 0)
+	for i := range c.Requests {
+		l.addRequestCounts(Label("caller", c.Spec.Requests[i].Name), &c.Requests[i], true)
 	}
-	for i := range s.Services {
-		l.ratio("service.busy", Label("service", s.Spec.Services[i].Name), s.Services[i].Busy, s.Services[i].Threads)
+	for i := range c.Services {
+		l.addRatio("service.busy", Label("service", c.Spec.Services[i].Name), c.Services[i].BusySeconds, c.Services[i].ThreadSeconds)
 	}
 }
 
-func (l *list) requests(label string, r *Requests, some bool) {
+func (l *observationList) addRequestCounts(label string, r *RequestCounts, observed bool) {
 	for _, c := range []struct {
 		name  string
 		count int64
 	}{
 		{"total", r.Total}, {"answered", r.Answered}, {"failed", r.Failed}, {"dropped", r.Dropped}, {"in_flight_at_end", r.InFlight},
 	} {
-		l.maybe("requests."+c.name, label, float64(c.count), some)
+		l.addOptional("requests."+c.name, label, float64(c.count), observed)
 	}
-	l.ratio("requests.availability", label, float64(r.Answered), float64(r.Answered+r.Failed+r.Dropped))
-	l.distribution("requests.latency", label, &r.Latency)
-	l.distribution("view.age", label, &r.Age)
+	l.addRatio("requests.availability", label, float64(r.Answered), float64(r.Answered+r.Failed+r.Dropped))
+	l.addDistribution("requests.latency", label, &r.Latency)
+	l.addDistribution("view.age", label, &r.ViewAge)
 }

@@ -1,6 +1,6 @@
-// Package tally is what one replication has counted, simulated or measured, and
-// the one place that says which observations follow from it: their names, their
-// labels, their order, and what an observation without a label pools.
+// Package tally holds the raw counts of one replication, simulated or measured, and converts them
+// to observations. It is the only place that defines the names, labels and order of observations,
+// and how an unlabelled observation aggregates the labelled ones.
 package tally
 
 import (
@@ -10,17 +10,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// Records are a producer's records by what became of them (design: the ledger).
-type Records struct {
-	Generated, Acked, Delivered                   int64
-	LostAcked, LostBuffer, LostExpired            int64
-	LostUnconfirmed, LostClientCrash              int64
-	LostRetention, LostSkipped                    int64
-	InFlight, Truncated, Phantom, DuplicatedWrite int64
+// RecordCounts counts a producer's records by outcome. These are the counts of the result's ledger.
+type RecordCounts struct {
+	Generated, Acked, Delivered                    int64
+	LostAcked, LostBuffer, LostExpired             int64
+	LostUnconfirmed, LostClientCrash               int64
+	LostRetention, LostSkipped                     int64
+	InFlight, Truncated, Phantom, DuplicatedWrites int64
 }
 
-// add adds other records.
-func (r *Records) add(o *Records) {
+// add adds the counts in o to r.
+func (r *RecordCounts) add(o *RecordCounts) {
 	r.Generated += o.Generated
 	r.Acked += o.Acked
 	r.Delivered += o.Delivered
@@ -34,155 +34,157 @@ func (r *Records) add(o *Records) {
 	r.InFlight += o.InFlight
 	r.Truncated += o.Truncated
 	r.Phantom += o.Phantom
-	r.DuplicatedWrite += o.DuplicatedWrite
+	r.DuplicatedWrites += o.DuplicatedWrites
 }
 
-// A Producer is a producer's part, over its instances.
+// A Producer holds the counts of one producer, summed over its instances.
 type Producer struct {
-	Records
-	Bound   int64         // the most acknowledged records that the faults can have cost
-	Latency *stats.Sketch // produce.latency in ns
+	RecordCounts
+	LossBound int64         // maximum number of acknowledged records that the faults could have lost
+	Latency   *stats.Sketch // produce.latency in ns
 
-	Throttled time.Duration // by its quota
+	ThrottledTime time.Duration // time for which the producer's quota throttled it
 }
 
-// A Topic is a topic's part, over its partitions.
+// A Topic holds the counts of one topic, aggregated over its partitions.
 type Topic struct {
-	Clean, Unclean, Shrinks, Expands int64
-	Stall                            time.Duration // of the worst partition
-	// Partition-time, summed.
+	CleanElections, UncleanElections, ISRShrinks, ISRExpands int64
+	Stall                                                    time.Duration // longest produce stall of any partition
+	// These durations are summed over the topic's partitions.
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
-	Failover  *stats.Sketch // leader.failover in ns
-	Unelected time.Duration // the longest that a partition had waited for a new leader when the run ended
+	Failover        *stats.Sketch // leader.failover in ns
+	PendingFailover time.Duration // longest time that any partition had been waiting for a new leader when the run ended
 	// Recovering is true if the run ended while a replica was out of sync and its broker was not down permanently.
 	// UnderReplicated is then a lower bound.
 	Recovering bool
 }
 
-// A Read is what a group read of a topic.
-type Read struct {
-	Duplicated, Disordered int64
-	Delivery               *stats.Sketch // delivery.latency in ns
-	Fails                  bool          // the processing of some records does
+// A TopicConsumption holds the counts of one consumer group for one topic.
+type TopicConsumption struct {
+	Duplicated, OutOfOrder int64
+	DeliveryLatency        *stats.Sketch // delivery.latency in ns
+	CanFail                bool          // whether the scenario lets the processing of some records fail
 	Retried, DeadLettered  int64
 }
 
-// A Group is a group's part.
+// A Group holds the counts of one consumer group.
 type Group struct {
-	Rebalances int64
-	Pause      time.Duration // the longest
-	Paused     bool          // there was one
-	Peak       Peak
+	Rebalances   int64
+	LongestPause time.Duration // longest rebalance pause
+	HasPaused    bool          // whether any rebalance pause occurred
+	LagPeak      LagPeak
 
-	LagRecords, LagTime, LagCommitted *stats.Sketch // weighted by ns; records, ns, records
-	Members                           *stats.Sketch // weighted by ns
+	LagRecords, LagTime, LagCommitted *stats.Sketch // in records, ns and records; each sample is weighted by its duration in ns
+	Members                           *stats.Sketch // group size; each sample is weighted by its duration in ns
 	MemberTime                        time.Duration
-	NodeWait                          time.Duration // the longest
-	NodeSeconds                       float64       // of its pool
-	Throttled                         time.Duration // by its quota
+	NodeWait                          time.Duration // longest time that a member waited for a node
+	NodeSeconds                       float64       // node-seconds used by the group's node pool
+	ThrottledTime                     time.Duration // time for which the group's quota throttled it
 
-	Reads []Read // as in its Topics in the Spec
+	Consumption []TopicConsumption // indexed like the group's Topics in the Spec
 }
 
-// Requests are those of a caller, each with all its retries once, by what became of them.
-type Requests struct {
+// RequestCounts counts the requests of one service caller by outcome. A request and all its retries
+// count as one.
+type RequestCounts struct {
 	Total, Answered, Failed, Dropped, InFlight int64
-	Latency                                    stats.Sketch // of those answered, in ns
-	Age                                        stats.Sketch // view.age in ns
+	Latency                                    stats.Sketch // latency of answered requests, in ns
+	ViewAge                                    stats.Sketch // view.age in ns
 }
 
-// add adds other requests.
-func (r *Requests) add(o *Requests) {
+// add adds the counts and distributions in o to r.
+func (r *RequestCounts) add(o *RequestCounts) {
 	r.Total += o.Total
 	r.Answered += o.Answered
 	r.Failed += o.Failed
 	r.Dropped += o.Dropped
 	r.InFlight += o.InFlight
 	r.Latency.Merge(&o.Latency)
-	r.Age.Merge(&o.Age)
+	r.ViewAge.Merge(&o.ViewAge)
 }
 
-// A Service is a service's part: thread-seconds while there was load, and those of busy threads.
-type Service struct{ Threads, Busy float64 }
+// A Service holds the available and the busy thread-seconds of one service during the load phase.
+type Service struct{ ThreadSeconds, BusySeconds float64 }
 
-// A Share is a part of a resource's time in use, if it is known.
-type Share struct {
+// A Utilization is the fraction of time for which a resource was busy. Value is valid only if Known
+// is true.
+type Utilization struct {
 	Value float64
 	Known bool
 }
 
-// A Broker is a broker's part.
+// A Broker holds the throughput and utilization of one broker.
 type Broker struct {
-	In, Out, Written *stats.Sketch // bytes/s
-	Busiest          Share         // its busiest resource, while there was load
-	Peak             Share         // the same in the busiest second
+	NetworkIn, NetworkOut, DiskWrite *stats.Sketch // bytes/s
+	MeanUtilization                  Utilization   // utilization of the broker's busiest resource during the load phase
+	PeakUtilization                  Utilization   // utilization of the broker's busiest resource in the busiest second
 }
 
-// A Resource is a kind of resource, and its use on the broker that uses it most.
+// A Resource holds the utilization of one kind of resource on the broker that uses it most.
 type Resource struct {
-	Name      string
-	Use, Peak Share // on average, and in the busiest second
+	Name                             string
+	MeanUtilization, PeakUtilization Utilization // average utilization, and utilization in the busiest second
 }
 
-// A Sheet is what one replication has counted.
-type Sheet struct {
-	Spec      *scenario.Spec
-	Load      time.Duration // how long writes were offered
-	Producers []Producer    // as in Spec.Producers
-	Bounded   bool          // their bounds are known
-	Throttles bool          // and for how long they and groups were throttled
-	Topics    []Topic       // as in Spec.Topics
-	Groups    []Group       // as in Spec.Groups
-	Brokers   []Broker      // broker 1..
-	Requests  []Requests    // as in Spec.Requests
-	Services  []Service     // as in Spec.Services
-	Fencings  int64
-	Busiest   Share // the busiest resource of the busiest broker, while there was load
-	Peak      Share // the same in the busiest second
-	Resources []Resource
+// Counts holds everything that was counted in one replication.
+type Counts struct {
+	Spec              *scenario.Spec
+	LoadDuration      time.Duration   // how long producers generated records
+	Producers         []Producer      // indexed like Spec.Producers
+	HasLossBounds     bool            // whether Producer.LossBound is known
+	HasThrottledTimes bool            // whether the ThrottledTime of producers and groups is known
+	Topics            []Topic         // indexed like Spec.Topics
+	Groups            []Group         // indexed like Spec.Groups
+	Brokers           []Broker        // brokers of all clusters, starting with broker 1
+	Requests          []RequestCounts // indexed like Spec.Requests
+	Services          []Service       // indexed like Spec.Services
+	Fencings          int64
+	MeanUtilization   Utilization // utilization of the busiest resource on any broker during the load phase
+	PeakUtilization   Utilization // utilization of the busiest resource on any broker in the busiest second
+	Resources         []Resource
 
-	NodeSeconds float64 // of all nodes that members run on, while there was load
+	NodeSeconds float64 // total node-seconds of all nodes that run consumers, during the load phase
 	Operations  Operations
 }
 
-// A Peak follows a group's lag for the time that it takes to drain.
-type Peak struct {
-	steady  int64 // the lag when the warm-up ends
-	highest int64
-	at      time.Duration
-	drained time.Duration
-	isBack  bool
-	last    time.Duration // the latest sample
+// A LagPeak tracks the peak of a consumer group's lag and how long that lag takes to drain.
+type LagPeak struct {
+	baselineLag  int64 // lag at the end of the warm-up
+	peakLag      int64
+	peakAt       time.Duration
+	drainedAt    time.Duration
+	isDrained    bool
+	lastSampleAt time.Duration // time of the latest sample
 }
 
-// Follow notes a group's lag at an instant since the start of the run: its peak,
-// and when it is back at its steady level, which is at most a tenth of the peak
-// above where it was when the warm-up ended. Until then, warming is true.
-func (p *Peak) Follow(at time.Duration, lag int64, warming bool) {
-	if p.last = at; warming {
-		p.steady = lag
+// Observe records the group's lag at a time since the start of the run. It tracks the peak and the
+// time at which the lag has drained, that is, fallen by at least 90 % of the way from the peak to
+// its level at the end of the warm-up. inWarmup must be true until the warm-up ends.
+func (p *LagPeak) Observe(at time.Duration, lag int64, inWarmup bool) {
+	if p.lastSampleAt = at; inWarmup {
+		p.baselineLag = lag
 	}
-	if lag > p.highest {
-		p.highest, p.at, p.isBack = lag, at, false
+	if lag > p.peakLag {
+		p.peakLag, p.peakAt, p.isDrained = lag, at, false
 		return
 	}
-	if !p.isBack && p.highest > 0 && lag <= p.steady+(p.highest-p.steady)/10 {
-		p.drained, p.isBack = at, true
+	if !p.isDrained && p.peakLag > 0 && lag <= p.baselineLag+(p.peakLag-p.baselineLag)/10 {
+		p.drainedAt, p.isDrained = at, true
 	}
 }
 
-// Drain is the time from the peak back to the steady level; false if there was no
-// peak, or it was not back.
-func (p *Peak) Drain() (time.Duration, bool) {
-	if !p.isBack {
+// DrainTime returns the time from the peak until the lag had drained. It returns false if there was
+// no peak or the lag has not drained.
+func (p *LagPeak) DrainTime() (time.Duration, bool) {
+	if !p.isDrained {
 		return 0, false
 	}
-	return p.drained - p.at, true
+	return p.drainedAt - p.peakAt, true
 }
 
-// Elapsed is the time from the peak to the latest sample.
-func (p *Peak) Elapsed() time.Duration { return p.last - p.at }
+// TimeSincePeak returns the time from the peak to the latest sample.
+func (p *LagPeak) TimeSincePeak() time.Duration { return p.lastSampleAt - p.peakAt }
 
-// Held reports whether there was a peak that has not drained.
-func (p *Peak) Held() bool { return p.highest > 0 && !p.isBack }
+// IsUndrained reports whether the lag has peaked and not yet drained.
+func (p *LagPeak) IsUndrained() bool { return p.peakLag > 0 && !p.isDrained }

@@ -10,35 +10,35 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-func TestPeak(t *testing.T) {
+func TestLagPeakDrainTime(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		lags    []int64 // a second apart; the first is that at the end of the warm-up
-		drain   time.Duration
-		drained bool
-		held    bool
+		lags      []int64 // lag samples one second apart, starting at the end of the warm-up
+		drain     time.Duration
+		drained   bool
+		undrained bool
 	}{
 		"never any lag":              {lags: []int64{0, 0, 0}},
 		"up and down":                {lags: []int64{0, 50, 100, 40, 11, 10, 0}, drain: 3 * time.Second, drained: true},
-		"still up":                   {lags: []int64{0, 100, 20}, held: true},
+		"still up":                   {lags: []int64{0, 100, 20}, undrained: true},
 		"a tenth above its level":    {lags: []int64{40, 140, 51, 50}, drain: 2 * time.Second, drained: true},
 		"a higher peak after":        {lags: []int64{0, 10, 0, 30, 30, 3}, drain: 2 * time.Second, drained: true},
-		"a higher peak and still up": {lags: []int64{0, 10, 0, 30}, held: true},
+		"a higher peak and still up": {lags: []int64{0, 10, 0, 30}, undrained: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var p tally.Peak
+			var p tally.LagPeak
 			for i, lag := range c.lags {
-				p.Follow(time.Duration(i+1)*time.Second, lag, i == 0)
+				p.Observe(time.Duration(i+1)*time.Second, lag, i == 0)
 			}
-			if d, ok := p.Drain(); d != c.drain || ok != c.drained || p.Held() != c.held {
-				t.Errorf("drained in %v: %v, held %v; want %v, %v, %v", d, ok, p.Held(), c.drain, c.drained, c.held)
+			if d, ok := p.DrainTime(); d != c.drain || ok != c.drained || p.IsUndrained() != c.undrained {
+				t.Errorf("drained in %v: %v, held %v; want %v, %v, %v", d, ok, p.IsUndrained(), c.drain, c.drained, c.undrained)
 			}
 		})
 	}
 }
 
-func sketch(values ...int64) *stats.Sketch {
+func newSketch(values ...int64) *stats.Sketch {
 	s := new(stats.Sketch)
 	for _, v := range values {
 		s.Add(v, 1)
@@ -46,30 +46,31 @@ func sketch(values ...int64) *stats.Sketch {
 	return s
 }
 
-// TestWhatHasNoLabel: a total of counts, the worst of times, a pool of values.
-func TestWhatHasNoLabel(t *testing.T) {
+// TestUnlabelledMetricsAggregateLabelledOnes checks that an unlabelled metric is the sum for
+// counts, the worst value for durations, and the merged sketch for distributions.
+func TestUnlabelledMetricsAggregateLabelledOnes(t *testing.T) {
 	t.Parallel()
-	s := tally.Sheet{
+	s := tally.Counts{
 		Spec: &scenario.Spec{
 			Topics:    []scenario.Topic{{Name: "a", Partitions: 2}, {Name: "b", Partitions: 1}},
 			Producers: []scenario.Producer{{Name: "p"}, {Name: "q", Topic: 1}},
 			Groups:    []scenario.Group{{Name: "g", Topics: []int{0, 1}}, {Name: "h", Topics: []int{1}}},
 			Faults:    []scenario.Fault{{At: 4 * time.Second, Kind: scenario.AddPartitions, Topic: 1, Partitions: 3}},
 		},
-		Load:      10 * time.Second,
-		Producers: []tally.Producer{{Records: tally.Records{Generated: 3}, Latency: sketch(1)}, {Records: tally.Records{Generated: 4, LostBuffer: 1, LostExpired: 1, Phantom: 1}, Latency: sketch(5, 9)}},
+		LoadDuration: 10 * time.Second,
+		Producers:    []tally.Producer{{RecordCounts: tally.RecordCounts{Generated: 3}, Latency: newSketch(1)}, {RecordCounts: tally.RecordCounts{Generated: 4, LostBuffer: 1, LostExpired: 1, Phantom: 1}, Latency: newSketch(5, 9)}},
 		Topics: []tally.Topic{
-			{Stall: time.Second, Unavailable: 6 * time.Second, Clean: 1, Failover: sketch(7)},
-			{Stall: 3 * time.Second, Clean: 2},
+			{Stall: time.Second, Unavailable: 6 * time.Second, CleanElections: 1, Failover: newSketch(7)},
+			{Stall: 3 * time.Second, CleanElections: 2},
 		},
 		Groups: []tally.Group{
-			{Rebalances: 1, Pause: time.Second, Paused: true, LagRecords: sketch(8), Reads: []tally.Read{{Duplicated: 2}, {}}},
-			{Rebalances: 1, LagRecords: sketch(4, 4, 4), Reads: []tally.Read{{Duplicated: 5}}},
+			{Rebalances: 1, LongestPause: time.Second, HasPaused: true, LagRecords: newSketch(8), Consumption: []tally.TopicConsumption{{Duplicated: 2}, {}}},
+			{Rebalances: 1, LagRecords: newSketch(4, 4, 4), Consumption: []tally.TopicConsumption{{Duplicated: 5}}},
 		},
 	}
 	seen := map[string]result.Observation{}
 	for _, o := range s.Observations() {
-		if _, twice := seen[o.Name]; twice {
+		if _, isDuplicate := seen[o.Name]; isDuplicate {
 			t.Errorf("%s is there twice", o.Name)
 		}
 		seen[o.Name] = o
@@ -89,7 +90,7 @@ func TestWhatHasNoLabel(t *testing.T) {
 	if d := seen["lag.records"].Distribution; d.Count() != 1 || d.Max() != 8 {
 		t.Error("lag.records is not that of the worst group")
 	}
-	if o := seen["produce.availability"]; o.Numerator != 36e9 || o.Denominator != 42e9 { // two partitions are there for 6 s
+	if o := seen["produce.availability"]; o.Numerator != 36e9 || o.Denominator != 42e9 { // the two added partitions exist for 6 s
 		t.Errorf("produce.availability %v of %v", o.Numerator, o.Denominator)
 	}
 	if o := seen["produce.success"]; o.Numerator != 4 || o.Denominator != 7 {

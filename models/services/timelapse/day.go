@@ -12,259 +12,272 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A Day is what services meet in one replication.
+// A Day holds the load, faults and Kafka behaviour that the services face in one replication.
 type Day struct {
 	*Plan
-	Faults []scenario.Fault // of all kinds, with those that it has drawn
-	Seed   uint64
-	Acks   [][]time.Duration // by service: equally likely times of an acknowledgement; none: it waits for none
-	Waits  []Wait
-	// Reads is how many records come for a group from one time to another, and Peak the most that do in a second.
-	Reads func(group int, from, to sim.Time) float64
-	Peak  func(group int) float64
-	// Steady is Plan.Steady, from who keeps what it has been asked for.
-	Steady func(*State) (*Steady, error)
+	Faults        []scenario.Fault // faults of all kinds, including randomly drawn ones
+	Seed          uint64
+	AckLatencies  [][]time.Duration // equally likely ack latencies per service; empty if it awaits no acks
+	ProduceStalls []ProduceStall
+	// RecordsForGroup returns the number of records that arrive for a consumer group between two
+	// times, and PeakGroupRate returns the group's highest rate per second.
+	RecordsForGroup func(group int, from, to sim.Time) float64
+	PeakGroupRate   func(group int) float64
+	// CachedSteadyState returns the result of Plan.SimulateSteadyState. The caller supplies it so
+	// that results can be cached.
+	CachedSteadyState func(*State) (*SteadyState, error)
 }
 
-// A Wait is a time in which Kafka lets a share of a service's records wait.
-type Wait struct {
+// A ProduceStall is a period in which Kafka delays the acknowledgement of a share of a service's
+// records.
+type ProduceStall struct {
 	Service     int
-	From, Until sim.Time // of the records that do
-	To          sim.Time
+	From, Until sim.Time // records published in this interval wait until ResumeAt
+	ResumeAt    sim.Time
 	Share       float64
-	Patience    time.Duration // after which one fails
+	Timeout     time.Duration // a record that would wait longer than this fails
 }
 
-// A Piece is a short part of a day.
-type Piece struct {
-	From, To  sim.Time
-	Answered  float64   // requests
-	Busy      []float64 // thread-seconds, by service
-	Published []float64 // records, by service
+// An Interval holds the results for a short part of a day.
+type Interval struct {
+	From, To          sim.Time
+	Answered          float64   // number of requests answered
+	BusyThreadSeconds []float64 // per service
+	Published         []float64 // number of records published, per service
 }
 
-// An Outcome is what became of a day's requests.
+// An Outcome holds the results of one simulated day.
 type Outcome struct {
-	Pieces   []Piece // one behind the other
-	Requests []tally.Requests
-	Before   []time.Duration // by service: from a request to its record, on average
-	Unusual  bool            // services have not published what Plan.Usual says
-	Backlogs []Backlog
+	Intervals            []Interval // consecutive, in time order
+	Requests             []tally.RequestCounts
+	MeanTimeToPublish    []time.Duration // mean time from a request to its published record, per service
+	DeviatesFromBaseline bool            // the published rates may differ from Plan.BaselinePublishRate
+	Backlogs             []Backlog
 
-	ends   []ends
-	open   []float64 // requests without an end, by caller
-	before []float64
+	requestStats     []outcomeStats
+	unfinished       []float64 // requests still in flight at the end, per caller
+	timeToPublishSum []float64
 }
 
-// A Backlog is a time in which a service did not keep up.
+// A Backlog is a period in which a service did not keep up with its load.
 type Backlog struct {
 	Service  int
 	From, To sim.Time
 }
 
-// Live takes services through the day.
-func (d *Day) Live(ctx context.Context) (*Outcome, error) {
-	out := &Outcome{ends: make([]ends, len(d.curves)), open: make([]float64, len(d.curves)), before: make([]float64, len(d.spec.Services))}
-	w := walk{Day: d, out: out, sudden: d.suddenly(), peaks: d.peaks()}
-	w.cuts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.cuts, w.sudden))))
-	for w.at < sim.Time(d.spec.Duration) {
-		steady, err := w.steady()
-		if err == nil && (!steady.keepUp || w.happens()) {
-			err = w.episode(ctx)
+// Simulate runs the services through the day.
+func (d *Day) Simulate(ctx context.Context) (*Outcome, error) {
+	out := &Outcome{requestStats: make([]outcomeStats, len(d.curves)), unfinished: make([]float64, len(d.curves)), timeToPublishSum: make([]float64, len(d.spec.Services))}
+	w := dayRun{Day: d, out: out, disruptions: d.disruptionTimes(), peakLoad: d.peakRates()}
+	w.boundaries = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.boundaries, w.disruptions))))
+	for w.now < sim.Time(d.spec.Duration) {
+		steady, err := w.currentSteadyState()
+		if err == nil && (!steady.keepsUp || w.isDisruptionNow()) {
+			err = w.runEpisode(ctx)
 		} else if err == nil {
-			w.rest(steady)
+			w.advanceSteadily(steady)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	for _, x := range w.rested {
+	for _, x := range w.steadyTotals {
 		for caller, n := range x.requests {
-			out.ends[caller].add(&x.steady.ends[caller], n)
+			out.requestStats[caller].addScaled(&x.steady.requestStats[caller], n)
 		}
 	}
-	d.close(out)
+	d.finalizeOutcome(out)
 	return out, nil
 }
 
-// Published is the rate at which a service has published.
-func (d *Day) Published(o *Outcome, service int) *workload.Curve {
-	return d.curveOf(o.Pieces, func(x *Piece) float64 { return x.Published[service] })
+// PublishRate returns the rate at which a service published records in outcome o.
+func (d *Day) PublishRate(o *Outcome, service int) *workload.Curve {
+	return d.stepCurve(o.Intervals, func(x *Interval) float64 { return x.Published[service] })
 }
 
-// suddenly is when faults of services begin and end, and when waits begin; ascending.
-func (d *Day) suddenly() (at []sim.Time) {
+// disruptionTimes returns the sorted times at which service faults start or end and produce stalls
+// start.
+func (d *Day) disruptionTimes() (at []sim.Time) {
 	for i := range d.Faults {
-		if f := &d.Faults[i]; f.Kind.Traits().Hits == scenario.Services {
+		if f := &d.Faults[i]; f.Kind.Traits().Scope == scenario.AffectsServices {
 			at = append(at, sim.Time(f.At), sim.Time(f.At).Add(f.Duration))
 		}
 	}
-	for _, x := range d.Waits {
+	for _, x := range d.ProduceStalls {
 		at = append(at, x.From)
 	}
 	slices.Sort(at)
 	return slices.Compact(at)
 }
 
-// peaks are the highest rates of requests, then of groups that call services.
-func (d *Day) peaks() (all []float64) {
+// peakRates returns the highest rate of each request source, followed by that of each consumer
+// group that calls services.
+func (d *Day) peakRates() (all []float64) {
 	for _, c := range d.curves {
 		all = append(all, float64(c.MaxRate(0, c.End())))
 	}
-	for g, members := range d.members {
+	for g, members := range d.maxCallingConsumers {
 		if all = append(all, 0); members > 0 {
-			all[len(all)-1] = d.Peak(g)
+			all[len(all)-1] = d.PeakGroupRate(g)
 		}
 	}
 	return all
 }
 
-// load is the mean rates between two times, in the same order.
-func (d *Day) load(from, to sim.Time) (all []float64) {
+// meanRates returns the mean rate of each request source and consumer group between two times, in
+// the order of peakRates.
+func (d *Day) meanRates(from, to sim.Time) (all []float64) {
 	for caller := range d.curves {
-		all = append(all, d.Requested(caller, from, to)/to.Sub(from).Seconds())
+		all = append(all, d.RequestsBetween(caller, from, to)/to.Sub(from).Seconds())
 	}
-	for g, members := range d.members {
+	for g, members := range d.maxCallingConsumers {
 		if all = append(all, 0); members > 0 {
-			all[len(all)-1] = d.Reads(g, from, to) / to.Sub(from).Seconds()
+			all[len(all)-1] = d.RecordsForGroup(g, from, to) / to.Sub(from).Seconds()
 		}
 	}
 	return all
 }
 
-// state is that between two times, in which no fault begins or ends.
-func (d *Day) state(from, to sim.Time, peaks []float64) *State {
-	s := &State{load: d.load(from, to), broken: d.broken(from)}
+// stateBetween returns the State for an interval in which no fault starts or ends.
+func (d *Day) stateBetween(from, to sim.Time, peaks []float64) *State {
+	s := &State{load: d.meanRates(from, to), faults: d.activeFaults(from)}
 	for i := range s.load {
-		s.load[i] = stepOf(s.load[i], peaks[i])
+		s.load[i] = roundUpToLoadStep(s.load[i], peaks[i])
 	}
 	return s
 }
 
-// broken are the faults of services that stand at a time.
-func (d *Day) broken(at sim.Time) (all []*scenario.Fault) {
+// activeFaults returns the service faults that are active at the given time.
+func (d *Day) activeFaults(at sim.Time) (all []*scenario.Fault) {
 	for i := range d.Faults {
-		if f := &d.Faults[i]; sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) && f.Kind.Traits().Hits == scenario.Services {
+		if f := &d.Faults[i]; sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) && f.Kind.Traits().Scope == scenario.AffectsServices {
 			all = append(all, f)
 		}
 	}
 	return all
 }
 
-// close gives each request its end, in whole numbers.
-func (d *Day) close(o *Outcome) {
-	whole := func(v float64) int64 { return int64(v + 0.5) }
-	for caller := range o.ends {
-		e := &o.ends[caller]
-		r := tally.Requests{Total: whole(d.Requested(caller, 0, sim.Time(d.spec.Duration))), Latency: e.latency}
-		r.Failed = min(whole(e.count[services.Failed]), r.Total)
-		r.Dropped = min(whole(e.count[services.Dropped]), r.Total-r.Failed)
-		r.InFlight = min(whole(o.open[caller]), r.Total-r.Failed-r.Dropped)
+// finalizeOutcome rounds the request counts to integers that add up to the total, and computes the
+// mean times to publish.
+func (d *Day) finalizeOutcome(o *Outcome) {
+	round := func(v float64) int64 { return int64(v + 0.5) }
+	for caller := range o.requestStats {
+		e := &o.requestStats[caller]
+		r := tally.RequestCounts{Total: round(d.RequestsBetween(caller, 0, sim.Time(d.spec.Duration))), Latency: e.latency}
+		r.Failed = min(round(e.count[services.Failed]), r.Total)
+		r.Dropped = min(round(e.count[services.Dropped]), r.Total-r.Failed)
+		r.InFlight = min(round(o.unfinished[caller]), r.Total-r.Failed-r.Dropped)
 		r.Answered = r.Total - r.Failed - r.Dropped - r.InFlight
 		o.Requests = append(o.Requests, r)
 	}
-	for i, seconds := range o.before {
+	for i, seconds := range o.timeToPublishSum {
 		records := 0.0
-		for k := range o.Pieces {
-			records += o.Pieces[k].Published[i]
+		for k := range o.Intervals {
+			records += o.Intervals[k].Published[i]
 		}
-		o.Before = append(o.Before, time.Duration(seconds/max(1, records)*float64(time.Second)))
+		o.MeanTimeToPublish = append(o.MeanTimeToPublish, time.Duration(seconds/max(1, records)*float64(time.Second)))
 	}
 }
 
-// A walk is a day under way.
-type walk struct {
+// A dayRun is the simulation of a Day in progress.
+type dayRun struct {
 	*Day
-	out    *Outcome
-	at     sim.Time
-	sudden []sim.Time
-	cuts   []sim.Time // the plan's, and the sudden ones
-	peaks  []float64
-	rested []rested
+	out          *Outcome
+	now          sim.Time
+	disruptions  []sim.Time
+	boundaries   []sim.Time // the plan's interval boundaries plus the disruption times
+	peakLoad     []float64
+	steadyTotals []steadyTotal
 }
 
-// rested are the requests, by caller, that met a state in which services keep up.
-type rested struct {
-	steady   *Steady
+// A steadyTotal counts, per caller, the requests that arrived during one steady state in which the
+// services keep up.
+type steadyTotal struct {
+	steady   *SteadyState
 	requests []float64
 }
 
-// after is the first of some ascending instants behind one; Never if there is none.
-func after(all []sim.Time, at sim.Time) sim.Time {
+// firstAfter returns the first of the sorted times that is later than at, or sim.Never if there is
+// none.
+func firstAfter(all []sim.Time, at sim.Time) sim.Time {
 	if i, _ := slices.BinarySearch(all, at+1); i < len(all) {
 		return all[i]
 	}
 	return sim.Never
 }
 
-// happens says whether something sudden does now.
-func (w *walk) happens() bool { return after(w.sudden, w.at-1) == w.at }
+// isDisruptionNow reports whether a fault starts or ends, or a produce stall starts, at the current
+// time.
+func (w *dayRun) isDisruptionNow() bool { return firstAfter(w.disruptions, w.now-1) == w.now }
 
-// steady is how services would fare from now until the next cut, if nothing had been before.
-func (w *walk) steady() (*Steady, error) {
-	return w.Steady(w.state(w.at, after(w.cuts, w.at), w.peaks))
+// currentSteadyState returns how the services would perform from now to the next boundary, ignoring
+// any earlier backlog.
+func (w *dayRun) currentSteadyState() (*SteadyState, error) {
+	return w.CachedSteadyState(w.stateBetween(w.now, firstAfter(w.boundaries, w.now), w.peakLoad))
 }
 
-// rest goes on to the next cut.
-func (w *walk) rest(s *Steady) {
-	x := Piece{From: w.at, To: after(w.cuts, w.at)}
-	at := slices.IndexFunc(w.rested, func(r rested) bool { return r.steady == s })
+// advanceSteadily advances to the next boundary by extrapolating steady state s.
+func (w *dayRun) advanceSteadily(s *SteadyState) {
+	x := Interval{From: w.now, To: firstAfter(w.boundaries, w.now)}
+	at := slices.IndexFunc(w.steadyTotals, func(r steadyTotal) bool { return r.steady == s })
 	if at < 0 {
-		at, w.rested = len(w.rested), append(w.rested, rested{s, make([]float64, len(w.curves))})
+		at, w.steadyTotals = len(w.steadyTotals), append(w.steadyTotals, steadyTotal{s, make([]float64, len(w.curves))})
 	}
 	for caller := range w.curves {
-		n, e := w.Requested(caller, x.From, x.To), &s.ends[caller]
-		w.rested[at].requests[caller] += n
-		x.Answered += n * (1 - (e.all()-e.count[services.Answered])/max(1, e.all()))
+		n, e := w.RequestsBetween(caller, x.From, x.To), &s.requestStats[caller]
+		w.steadyTotals[at].requests[caller] += n
+		x.Answered += n * (1 - (e.total()-e.count[services.Answered])/max(1, e.total()))
 	}
-	came := sum(w.load(x.From, x.To)) * x.To.Sub(x.From).Seconds()
+	arrivals := sum(w.meanRates(x.From, x.To)) * x.To.Sub(x.From).Seconds()
 	for i := range w.spec.Services {
 		records := 0.0
 		if w.spec.Services[i].Publishes != nil {
-			records = s.published[i] * w.calls(i, x.From, x.To)
-			w.out.Unusual = w.out.Unusual || s.published[i] != 1
+			records = s.publishedPerCall[i] * w.totalCallsBetween(i, x.From, x.To)
+			w.out.DeviatesFromBaseline = w.out.DeviatesFromBaseline || s.publishedPerCall[i] != 1
 		}
-		x.Busy, x.Published = append(x.Busy, s.busy[i]*came), append(x.Published, records)
-		w.out.before[i] += s.before[i] * records
+		x.BusyThreadSeconds, x.Published = append(x.BusyThreadSeconds, s.threadSecondsPerArrival[i]*arrivals), append(x.Published, records)
+		w.out.timeToPublishSum[i] += s.meanTimeToPublish[i] * records
 	}
-	w.out.Pieces, w.at = append(w.out.Pieces, x), x.To
+	w.out.Intervals, w.now = append(w.out.Intervals, x), x.To
 }
 
-// A Pace is how many seconds a member with a backlog takes for a record from a time on: if it is alone, and if all
-// of Plan.Members have one.
-type Pace struct {
-	From     sim.Time
-	One, All float64
+// A ProcessingTime holds the seconds that a consumer with a backlog needs per record, from time
+// From on. SecondsAlone applies if it is the only such consumer, and SecondsWithAll if all
+// Plan.MaxCallingConsumers consumers have a backlog.
+type ProcessingTime struct {
+	From                         sim.Time
+	SecondsAlone, SecondsWithAll float64
 }
 
-// Paces are those of a group that calls services, in order of time, the first from 0 on.
-func (d *Day) Paces(group int) ([]Pace, error) {
-	cuts, peaks := append(d.suddenly(), 0), d.peaks()
-	if d.beside[group] {
-		cuts = append(cuts, d.cuts...)
+// ProcessingTimes returns the processing times of a group that calls services, in time order and
+// starting at time 0.
+func (d *Day) ProcessingTimes(group int) ([]ProcessingTime, error) {
+	boundaries, peaks := append(d.disruptionTimes(), 0), d.peakRates()
+	if d.sharesService[group] {
+		boundaries = append(boundaries, d.boundaries...)
 	} else {
-		clear(peaks) // what others do changes nothing
+		clear(peaks) // no service is shared, so other callers' load is irrelevant
 	}
 	peaks[len(d.curves)+group] = 0
-	slices.Sort(cuts)
-	var all []Pace
-	for _, at := range slices.Compact(cuts) {
+	slices.Sort(boundaries)
+	var all []ProcessingTime
+	for _, at := range slices.Compact(boundaries) {
 		if at >= sim.Time(d.spec.Duration+d.spec.Drain) {
 			break
 		}
-		s, x := d.state(at, min(after(d.cuts, at), at.Add(d.spec.Duration)), peaks), Pace{From: at}
-		for _, ask := range []struct {
-			members int
-			effort  *float64
-		}{{1, &x.One}, {d.members[group], &x.All}} {
-			s.group, s.members = group, ask.members
-			steady, err := d.Steady(s)
+		s, x := d.stateBetween(at, min(firstAfter(d.boundaries, at), at.Add(d.spec.Duration)), peaks), ProcessingTime{From: at}
+		for _, query := range []struct {
+			members          int
+			secondsPerRecord *float64
+		}{{1, &x.SecondsAlone}, {d.maxCallingConsumers[group], &x.SecondsWithAll}} {
+			s.group, s.backloggedConsumers = group, query.members
+			steady, err := d.CachedSteadyState(s)
 			if err != nil {
 				return nil, err
 			}
-			*ask.effort = steady.effort
+			*query.secondsPerRecord = steady.secondsPerRecord
 		}
-		if n := len(all); n == 0 || all[n-1].One != x.One || all[n-1].All != x.All {
+		if n := len(all); n == 0 || all[n-1].SecondsAlone != x.SecondsAlone || all[n-1].SecondsWithAll != x.SecondsWithAll {
 			all = append(all, x)
 		}
 	}

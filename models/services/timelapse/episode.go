@@ -11,145 +11,153 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// An episode is a part of a day through which services are followed.
+// An episode is a part of a day during which the services are simulated continuously.
 type episode struct {
-	*walk
-	rig      *rig
-	stages   []stage
-	standing []*scenario.Fault
-	ends     []ends
-	made     []float64 // requests by caller, each as so many as it stands for
-	spent    float64   // requests and records of the last stage
-	calm     sim.Time  // of the rig: since then there has been no backlog, and nothing sudden
-	behind   bool
-	deep     bool  // the backlog: half of it would still outlast every timeout
-	slowed   int   // times that the lapse was halved since it began
-	slowest  int64 // the lapse that it goes back to
+	*dayRun
+	testbed        *testbed
+	stages         []stage
+	appliedFaults  []*scenario.Fault
+	requestStats   []outcomeStats
+	requestsMade   []float64 // requests started per caller, weighted by the speedup
+	stageArrivals  float64   // requests and records simulated in the current stage
+	stableSince    sim.Time  // testbed time of the last backlog or disruption
+	hasBacklog     bool
+	hasDeepBacklog bool  // half of the backlog would still outlast every timeout
+	slowdownCount  int   // times the speedup has been halved since the backlog began
+	minSpeedup     int64 // speedup to return to when a new backlog begins
 }
 
-// A stage is a part of an episode in which a second stands for so many of the day.
+// A stage is a part of an episode in which one simulated second represents speedup seconds of the
+// day.
 type stage struct {
-	from, day sim.Time // of the rig, and of the day
-	lapse     int64
+	testbedStart, dayStart sim.Time // start of the stage on the testbed's clock and on the day's clock
+	speedup                int64
 }
 
 const (
-	// behindLooks are how many in a row find a queue at an instance that has a backlog.
-	behindLooks = 5
-	// A stage has so many requests and records at least, and lasts for stageSettles times as long as services remember:
-	// most incidents are over within the first, and what is under way at the end of one is a small part of it.
-	stageRequests = 2 * enough
-	stageSettles  = 4
-	// mostSlowed is enough to come back from any lapse, and an end for a backlog that stays near the timeouts for hours.
-	mostSlowed = 16
-	// fastestLooks is how many the load has at least, whatever the lapse.
-	fastestLooks = 288
+	// backlogSamples is the number of consecutive samples with a queue after which an instance
+	// counts as having a backlog.
+	backlogSamples = 5
+	// A stage simulates at least minStageArrivals requests and records, and lasts at least
+	// minStageSettleTimes times the settling time. Most incidents then end within the first stage,
+	// and the calls in flight at the end of a stage are a small part of it.
+	minStageArrivals    = 2 * targetArrivals
+	minStageSettleTimes = 4
+	// maxSlowdowns limits how often the speedup is halved. It is enough to return from any speedup,
+	// but stops a backlog that stays near the timeouts for hours from being simulated at full
+	// detail.
+	maxSlowdowns = 16
+	// minSamplesPerDay is the fewest samples that cover the load period, which limits the speedup.
+	minSamplesPerDay = 288
 )
 
-// episode follows services from now on until they are calm and keep up, or the day is over.
-func (w *walk) episode(ctx context.Context) error {
-	e := &episode{walk: w, ends: make([]ends, len(w.curves)), made: make([]float64, len(w.curves)), slowest: 1}
-	e.begin()
-	from, loadEnds, last := w.at, sim.Time(w.spec.Duration), sim.Time(w.spec.Duration+w.spec.Drain)
-	for w.at < loadEnds || w.at < last && !e.rig.run.Idle() {
+// runEpisode simulates the services continuously until they have settled and keep up with the load,
+// or the day is over.
+func (w *dayRun) runEpisode(ctx context.Context) error {
+	e := &episode{dayRun: w, requestStats: make([]outcomeStats, len(w.curves)), requestsMade: make([]float64, len(w.curves)), minSpeedup: 1}
+	e.warmUp()
+	from, loadEnds, last := w.now, sim.Time(w.spec.Duration), sim.Time(w.spec.Duration+w.spec.Drain)
+	for w.now < loadEnds || w.now < last && !e.testbed.run.IsIdle() {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		e.step(last)
-		if w.at >= loadEnds || e.rig.now.Sub(e.calm) < w.settle || w.happens() {
+		e.runSample(last)
+		if w.now >= loadEnds || e.testbed.now.Sub(e.stableSince) < w.settleTime || w.isDisruptionNow() {
 			continue
 		}
-		steady, err := w.steady()
+		steady, err := w.currentSteadyState()
 		if err != nil {
 			return err
 		}
-		if steady.keepUp {
+		if steady.keepsUp {
 			break
 		}
 	}
-	for caller := range e.ends {
-		n, ended := w.Requested(caller, from, w.at), &e.ends[caller]
-		if w.at >= last && e.made[caller] > ended.all() {
-			open := n * (1 - ended.all()/e.made[caller])
-			w.out.open[caller], n = open, n-open
+	for caller := range e.requestStats {
+		n, ended := w.RequestsBetween(caller, from, w.now), &e.requestStats[caller]
+		if w.now >= last && e.requestsMade[caller] > ended.total() {
+			open := n * (1 - ended.total()/e.requestsMade[caller])
+			w.out.unfinished[caller], n = open, n-open
 		}
-		w.out.ends[caller].add(ended, n)
+		w.out.requestStats[caller].addScaled(ended, n)
 	}
 	return nil
 }
 
-// begin lets services get going with what they met just before.
-func (e *episode) begin() {
-	e.rig = e.newRig(e.members, rng.Derive(e.Seed, uint64(e.at)), e.ended)
-	e.rig.answer = e.answer
-	if e.at > 0 {
-		e.mend(e.at - 1)
-		e.rig.look(e.load(max(0, e.at.Add(-e.look)), e.at), warmLooks*e.look)
-		e.rig.clear()
+// warmUp creates the testbed and runs it briefly with the load and faults from just before the
+// episode.
+func (e *episode) warmUp() {
+	e.testbed = e.newTestbed(e.maxCallingConsumers, rng.DeriveSeed(e.Seed, uint64(e.now)), e.onRequestEnd)
+	e.testbed.publishOutcome = e.publishOutcome
+	if e.now > 0 {
+		e.syncFaults(e.now - 1)
+		e.testbed.runSample(e.meanRates(max(0, e.now.Add(-e.sampleInterval)), e.now), warmupSamples*e.sampleInterval)
+		e.testbed.resetCounters()
 	}
-	e.stages, e.calm = []stage{{e.rig.now, e.at, 1}}, e.rig.now
+	e.stages, e.stableSince = []stage{{e.testbed.now, e.now, 1}}, e.testbed.now
 }
 
-// mend begins and ends faults, so that those of a time of the day stand.
-func (e *episode) mend(at sim.Time) {
-	now := e.broken(at)
-	for _, f := range e.standing {
-		if !slices.Contains(now, f) {
-			e.rig.change(f, false)
+// syncFaults starts and ends faults on the testbed so that they match those active at the given
+// time of day.
+func (e *episode) syncFaults(at sim.Time) {
+	active := e.activeFaults(at)
+	for _, f := range e.appliedFaults {
+		if !slices.Contains(active, f) {
+			e.testbed.setFault(f, false)
 		}
 	}
-	for _, f := range now {
-		if !slices.Contains(e.standing, f) {
-			e.rig.change(f, true)
+	for _, f := range active {
+		if !slices.Contains(e.appliedFaults, f) {
+			e.testbed.setFault(f, true)
 		}
 	}
-	e.standing = now
+	e.appliedFaults = active
 }
 
-// step is one look.
-func (e *episode) step(last sim.Time) {
-	if e.happens() {
-		if e.calm = e.rig.now; !e.behind {
-			e.goOn(1)
+// runSample simulates one sample interval and appends its results to the outcome.
+func (e *episode) runSample(last sim.Time) {
+	if e.isDisruptionNow() {
+		if e.stableSince = e.testbed.now; !e.hasBacklog {
+			e.startStage(1)
 		}
 	}
-	e.mend(e.at)
-	lapse := e.stages[len(e.stages)-1].lapse
-	x := Piece{From: e.at, To: min(e.at.Add(time.Duration(lapse)*e.look), after(e.sudden, e.at), last)}
-	if loadEnds := sim.Time(e.spec.Duration); e.at < loadEnds {
+	e.syncFaults(e.now)
+	speedup := e.stages[len(e.stages)-1].speedup
+	x := Interval{From: e.now, To: min(e.now.Add(time.Duration(speedup)*e.sampleInterval), firstAfter(e.disruptions, e.now), last)}
+	if loadEnds := sim.Time(e.spec.Duration); e.now < loadEnds {
 		x.To = min(x.To, loadEnds)
 	}
-	load, took, answered := e.load(x.From, x.To), x.To.Sub(x.From)/time.Duration(lapse), e.answered()
-	x.Busy = e.rig.look(load, took)
-	x.Answered = e.answered() - answered
-	for i := range x.Busy {
-		x.Busy[i] *= float64(lapse)
-		x.Published = append(x.Published, e.rig.published[i]*float64(lapse))
-		e.out.before[i] += e.rig.before[i] * float64(lapse)
+	load, took, answered := e.meanRates(x.From, x.To), x.To.Sub(x.From)/time.Duration(speedup), e.answeredCount()
+	x.BusyThreadSeconds = e.testbed.runSample(load, took)
+	x.Answered = e.answeredCount() - answered
+	for i := range x.BusyThreadSeconds {
+		x.BusyThreadSeconds[i] *= float64(speedup)
+		x.Published = append(x.Published, e.testbed.published[i]*float64(speedup))
+		e.out.timeToPublishSum[i] += e.testbed.timeToPublishSum[i] * float64(speedup)
 	}
-	for caller, n := range e.rig.made {
-		e.made[caller] += n * float64(lapse)
+	for caller, n := range e.testbed.requestsMade {
+		e.requestsMade[caller] += n * float64(speedup)
 	}
-	e.rig.clear()
-	e.spent += sum(load) * took.Seconds()
-	e.out.Pieces, e.out.Unusual, e.at = append(e.out.Pieces, x), true, x.To
-	e.noteBacklogs(&x)
-	e.pace(lapse)
+	e.testbed.resetCounters()
+	e.stageArrivals += sum(load) * took.Seconds()
+	e.out.Intervals, e.out.DeviatesFromBaseline, e.now = append(e.out.Intervals, x), true, x.To
+	e.recordBacklogs(&x)
+	e.adjustSpeedup(speedup)
 }
 
-func (e *episode) answered() (n float64) {
-	for i := range e.ends {
-		n += e.ends[i].count[services.Answered]
+func (e *episode) answeredCount() (n float64) {
+	for i := range e.requestStats {
+		n += e.requestStats[i].count[services.Answered]
 	}
 	return n
 }
 
-// noteBacklogs notes which services had one in a piece.
-func (e *episode) noteBacklogs(x *Piece) {
-	queued := e.rig.queued
+// recordBacklogs records which services had a backlog during interval x.
+func (e *episode) recordBacklogs(x *Interval) {
+	queued := e.testbed.samplesWithQueue
 	for i := range e.spec.Services {
 		n := e.spec.Services[i].Instances
-		if slices.Max(queued[:n]) >= behindLooks {
+		if slices.Max(queued[:n]) >= backlogSamples {
 			all := &e.out.Backlogs
 			if at := slices.IndexFunc(*all, func(b Backlog) bool { return b.Service == i && b.To == x.From }); at >= 0 {
 				(*all)[at].To = x.To
@@ -161,107 +169,113 @@ func (e *episode) noteBacklogs(x *Piece) {
 	}
 }
 
-// pace chooses the lapse of the next look. The beginning and the end of a backlog are looked at closely, as timeouts decide
-// there; less so each time, since services at their limit begin one again and again.
-func (e *episode) pace(lapse int64) {
-	was, rested := e.behind, e.rig.now.Sub(e.calm) >= e.settle
-	waits := slices.ContainsFunc(e.Waits, func(x Wait) bool { return x.From <= e.at && e.at < x.To })
-	if e.behind = slices.Max(e.rig.queued) >= behindLooks || e.lags(e.rig); e.behind || waits {
-		e.calm = e.rig.now
+// adjustSpeedup chooses the speedup for the next sample. The start and end of a backlog are
+// simulated in more detail, because timeouts decide the outcome there. The detail decreases with
+// each new backlog, because a service at its limit starts backlogs repeatedly.
+func (e *episode) adjustSpeedup(speedup int64) {
+	was, hadSettled := e.hasBacklog, e.testbed.now.Sub(e.stableSince) >= e.settleTime
+	isStalled := slices.ContainsFunc(e.ProduceStalls, func(x ProduceStall) bool { return x.From <= e.now && e.now < x.ResumeAt })
+	if e.hasBacklog = slices.Max(e.testbed.samplesWithQueue) >= backlogSamples || e.hasLagOnSharedService(e.testbed); e.hasBacklog || isStalled {
+		e.stableSince = e.testbed.now
 	}
-	wasDeep := e.deep
-	e.deep = e.oldest() >= 2*e.patience
+	wasDeep := e.hasDeepBacklog
+	e.hasDeepBacklog = e.oldestQueuedAge() >= 2*e.maxTimeToFail
 	switch {
-	case e.behind && !was && rested && lapse > e.slowest:
-		e.goOn(e.slowest)
-		e.slowest, e.slowed = 2*e.slowest, 0
-	case e.behind && wasDeep && !e.deep && lapse > 1 && e.slowed < mostSlowed:
-		e.slowed++
-		e.rescale(lapse/2, e.rig.run.Thicken)
-	case e.spent >= stageRequests && e.rig.now.Sub(e.stages[len(e.stages)-1].from) >= e.stageLasts(lapse) &&
-		time.Duration(2*lapse)*e.look <= e.spec.Duration/fastestLooks:
-		e.rescale(2*lapse, e.rig.run.Thin)
+	case e.hasBacklog && !was && hadSettled && speedup > e.minSpeedup:
+		e.startStage(e.minSpeedup)
+		e.minSpeedup, e.slowdownCount = 2*e.minSpeedup, 0
+	case e.hasBacklog && wasDeep && !e.hasDeepBacklog && speedup > 1 && e.slowdownCount < maxSlowdowns:
+		e.slowdownCount++
+		e.rescale(speedup/2, e.testbed.run.DoubleBacklog)
+	case e.stageArrivals >= minStageArrivals && e.testbed.now.Sub(e.stages[len(e.stages)-1].testbedStart) >= e.minStageDuration(speedup) &&
+		time.Duration(2*speedup)*e.sampleInterval <= e.spec.Duration/minSamplesPerDay:
+		e.rescale(2*speedup, e.testbed.run.HalveBacklog)
 	}
 }
 
-// oldest is the age of the oldest request whose call waits for a thread.
-func (e *episode) oldest() time.Duration {
-	since := e.rig.now
-	for i := range e.rig.queued {
-		since = min(since, e.rig.run.Oldest(i))
+// oldestQueuedAge returns the age of the oldest request whose call is waiting for a thread.
+func (e *episode) oldestQueuedAge() time.Duration {
+	since := e.testbed.now
+	for i := range e.testbed.samplesWithQueue {
+		since = min(since, e.testbed.run.OldestQueuedSince(i))
 	}
-	return e.rig.now.Sub(since)
+	return e.testbed.now.Sub(since)
 }
 
-// stageLasts is for how long a stage does at least. The first ones wait longer for a backlog to get deep.
-func (e *episode) stageLasts(lapse int64) time.Duration {
-	const longer, firstLapses = 8, 2
-	if e.behind && !e.deep && lapse <= firstLapses {
-		return longer * stageSettles * e.settle
+// minStageDuration returns the minimum duration of a stage. The first stages last longer, to give a
+// backlog time to become deep.
+func (e *episode) minStageDuration(speedup int64) time.Duration {
+	const longer, earlySpeedup = 8, 2
+	if e.hasBacklog && !e.hasDeepBacklog && speedup <= earlySpeedup {
+		return longer * minStageSettleTimes * e.settleTime
 	}
-	return stageSettles * e.settle
+	return minStageSettleTimes * e.settleTime
 }
 
-// rescale goes on at another lapse, with backlogs that stand for as much as before.
-func (e *episode) rescale(lapse int64, change func(instance int)) {
-	before := e.stages[len(e.stages)-1].lapse
-	e.goOn(lapse)
-	for i, looks := range e.rig.queued {
-		if looks >= behindLooks {
+// rescale starts a stage with a new speedup, and resizes the backlogs so that they represent the
+// same amount of work as before.
+func (e *episode) rescale(speedup int64, change func(instance int)) {
+	before := e.stages[len(e.stages)-1].speedup
+	e.startStage(speedup)
+	for i, samples := range e.testbed.samplesWithQueue {
+		if samples >= backlogSamples {
 			change(i)
 		}
 	}
-	for i := range e.rig.members {
-		e.rig.members[i].waiting = e.rig.members[i].waiting * int(before) / int(lapse)
+	for i := range e.testbed.consumers {
+		e.testbed.consumers[i].lag = e.testbed.consumers[i].lag * int(before) / int(speedup)
 	}
 }
 
-// goOn begins a stage.
-func (e *episode) goOn(lapse int64) {
-	e.stages, e.spent = append(e.stages, stage{e.rig.now, e.at, lapse}), 0
+// startStage starts a new stage with the given speedup.
+func (e *episode) startStage(speedup int64) {
+	e.stages, e.stageArrivals = append(e.stages, stage{e.testbed.now, e.now, speedup}), 0
 }
 
-// stageOf is the stage in which an instant of the rig lies, and what that is in the day. Before the first nothing counts.
-func (e *episode) stageOf(at sim.Time) (lapse int64, day sim.Time) {
+// toDayTime converts a testbed time to the time of day, and returns the speedup of its stage. The
+// speedup is 0 during the warm-up, which is not counted.
+func (e *episode) toDayTime(at sim.Time) (speedup int64, day sim.Time) {
 	for i := len(e.stages) - 1; i >= 0; i-- {
-		if s := &e.stages[i]; s.from <= at {
-			return s.lapse, s.day.Add(time.Duration(s.lapse) * at.Sub(s.from))
+		if s := &e.stages[i]; s.testbedStart <= at {
+			return s.speedup, s.dayStart.Add(time.Duration(s.speedup) * at.Sub(s.testbedStart))
 		}
 	}
 	return 0, -1
 }
 
-// ended counts a request as so many as it stood for when it was made. One that never gives up may have waited in a
-// backlog: it stands for those too that were taken out of it, and has waited for as long as the day's clock says.
-func (e *episode) ended(now, since sim.Time, caller int, how services.End) {
-	weight, made := e.stageOf(since)
+// onRequestEnd counts a finished request, weighted by the speedup at its start. A request without a
+// timeout may have waited in a backlog. It then also represents the requests that were removed from
+// that backlog, and its latency is measured on the day's clock.
+func (e *episode) onRequestEnd(now, since sim.Time, caller int, outcome services.RequestOutcome) {
+	weight, made := e.toDayTime(since)
 	took := now.Sub(since)
-	if weight > 0 && e.spec.Requests[caller].Timeout == scenario.Forever && took > e.look {
+	if weight > 0 && e.spec.Requests[caller].Timeout == scenario.Forever && took > e.sampleInterval {
 		var day sim.Time
-		weight, day = e.stageOf(now)
+		weight, day = e.toDayTime(now)
 		took = day.Sub(made)
 	}
 	if weight > 0 {
-		e.ends[caller].note(how, took, weight)
+		e.requestStats[caller].record(outcome, took, weight)
 	}
 }
 
-// answer is how a record fares that a service publishes.
-func (e *episode) answer(now sim.Time, service int) (time.Duration, bool) {
-	lapse, day := e.stageOf(now)
-	usual, luck := drawn(e.Acks[service], &e.rig.draws), e.rig.draws.Float64()
-	for i := range e.Waits {
-		x := &e.Waits[i]
+// publishOutcome returns the acknowledgement latency of a record that a service publishes, and
+// whether publishing succeeds.
+func (e *episode) publishOutcome(now sim.Time, service int) (time.Duration, bool) {
+	speedup, day := e.toDayTime(now)
+	ackLatency, draw := pickRandom(e.AckLatencies[service], &e.testbed.random), e.testbed.random.Float64()
+	for i := range e.ProduceStalls {
+		x := &e.ProduceStalls[i]
 		if x.Service != service || day < x.From || day >= x.Until {
 			continue
 		}
-		if luck -= x.Share; luck < 0 {
-			wait := min(x.To, sim.Time(e.spec.Duration+e.spec.Drain).Add(e.look)).Sub(day)
-			if wait > x.Patience {
-				return x.Patience, false
+		if draw -= x.Share; draw < 0 {
+			wait := min(x.ResumeAt, sim.Time(e.spec.Duration+e.spec.Drain).Add(e.sampleInterval)).Sub(day)
+			if wait > x.Timeout {
+				return x.Timeout, false
 			}
-			return usual + max(0, wait)/time.Duration(lapse), true
+			return ackLatency + max(0, wait)/time.Duration(speedup), true
 		}
 	}
-	return usual, true
+	return ackLatency, true
 }

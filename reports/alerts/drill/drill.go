@@ -1,7 +1,9 @@
-// Package drill puts a cluster through failures and through healthy days, to judge alert rules and to write some.
+// Package drill simulates failures and healthy days on a cluster, in order to evaluate alert rules
+// and to generate new ones.
 //
-// failures.go and healthy.go make the scenarios, of the user's own; signals.go has what written rules look at, fit.go finds
-// their thresholds, and write.go puts them into words.
+// failures.go and healthy.go derive the scenarios from the user's scenario. signals.go defines the
+// expressions that generated rules use, fit.go chooses their thresholds, and write.go writes the
+// rule file.
 package drill
 
 import (
@@ -25,74 +27,75 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Options are the choices of a drill.
+// Options configures a drill.
 type Options struct {
-	Within   time.Duration // a failure is to be detected
-	Days     int           // healthy ones; 0: a month, or fewer of a large cluster
-	Runs     int           // of each failure
-	Stock    *models.Stock
-	Progress func(what string, done, total int) // is told from one goroutine at a time; may be nil
+	DetectionDeadline time.Duration // time within which a failure must be detected
+	HealthyDays       int           // healthy days to simulate; 0 means a month, or fewer for a large cluster
+	Runs              int           // runs per failure
+	Cache             *models.Cache
+	Progress          func(what string, done, total int) // never called concurrently; may be nil
 }
 
-// A Drill is a cluster whose failures have been simulated.
+// A Drill holds the simulated failures of a cluster, against which alert rules can be evaluated.
 type Drill struct {
 	Options
-	own      *scenario.Spec
-	base     *scenario.Spec // without its faults
-	plane    string         // of healthy days, and of the failures that it knows
-	calm     *failure       // in which nothing breaks
-	failures []*failure
-	skipped  []string
+	original  *scenario.Spec
+	base      *scenario.Spec // the user's scenario without its faults
+	modelName string         // model for healthy days and for the failures that it supports
+	baseline  *failure       // control run without any fault
+	failures  []*failure
+	skipped   []string
 }
 
-// New simulates the failures of a scenario. It has topics and producers.
+// New simulates a standard set of failures on a scenario, which must have topics and producers.
 func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, error) {
 	base, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{Overrides: append(slices.Clip(spec.Overrides), scenario.Override{Path: "faults", Value: "[]"}), ReadFile: parse.ReadFiles(spec.Files)})
 	if len(problems) > 0 {
 		return nil, problems[0]
 	}
-	base.Faults, base.Warnings = nil, nil // those of a fleet are no healthy day's
-	d := &Drill{Options: options, own: spec, base: base, plane: "flow"}
-	if _, err := models.ChoosePlane(base, "flow"); err != nil {
-		d.plane = "batch"
+	base.Faults, base.Warnings = nil, nil // healthy days must not include the fleet's random faults
+	d := &Drill{Options: options, original: spec, base: base, modelName: "flow"}
+	if _, err := models.ChooseModel(base, "flow"); err != nil {
+		d.modelName = "batch"
 	}
-	if d.Days == 0 {
-		d.Days = d.affordableDays()
+	if d.HealthyDays == 0 {
+		d.HealthyDays = d.defaultHealthyDays()
 	}
-	if err := scrape.Affordable(d.healthy(0)); err != nil {
+	if err := scrape.CheckMemoryLimit(d.healthyDaySpec(0)); err != nil {
 		return nil, err
 	}
-	d.plan()
-	all := append([]*failure{d.calm}, d.failures...)
-	if err := d.each("failures", len(all), func(i int) error { return d.suffer(ctx, all[i]) }); err != nil {
+	d.planFailures()
+	all := append([]*failure{d.baseline}, d.failures...)
+	if err := d.runParallel("failures", len(all), func(i int) error { return d.runFailure(ctx, all[i]) }); err != nil {
 		return nil, err
 	}
-	if d.calm.why != "" {
-		return nil, errors.New(d.calm.why)
+	if d.baseline.skipReason != "" {
+		return nil, errors.New(d.baseline.skipReason)
 	}
 	d.failures = slices.DeleteFunc(d.failures, func(f *failure) bool {
-		if f.why != "" {
-			d.skipped = append(d.skipped, f.name+": "+f.why)
+		if f.skipReason != "" {
+			d.skipped = append(d.skipped, f.name+": "+f.skipReason)
 		}
-		if f.lost <= 2*d.calm.lost { // as where records that fail are skipped
-			f.lost = 0
+		if f.lostRecords <= 2*d.baseline.lostRecords { // the baseline can lose records too, for example by skipping failed ones
+			f.lostRecords = 0
 		}
-		f.broken = slices.DeleteFunc(f.broken, func(objective string) bool { return slices.Contains(d.calm.broken, objective) })
-		return f.why != ""
+		f.violatedObjectives = slices.DeleteFunc(f.violatedObjectives, func(objective string) bool { return slices.Contains(d.baseline.violatedObjectives, objective) })
+		return f.skipReason != ""
 	})
 	return d, nil
 }
 
-// each does n things on all processors, and returns the first error in their order.
-func (d *Drill) each(what string, n int, do func(i int) error) error {
+// runParallel calls do for 0..n−1 on all cores and reports progress. It returns the error with the
+// lowest index.
+func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
 	errs, done := make([]error, n), 0
-	var turn sync.Mutex
-	models.OnAllCores(n, func(i int) {
+	var mu sync.Mutex
+	models.ParallelFor(n, func(i int) {
 		errs[i] = do(i)
-		turn.Lock()
-		defer turn.Unlock()
+		mu.Lock()
+		defer mu.Unlock()
 		if done++; d.Progress != nil && errs[i] == nil {
-			d.Progress(what, done, n)
+			d.Progress(stage, done, n)
 		}
 	})
 	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
@@ -101,126 +104,133 @@ func (d *Drill) each(what string, n int, do func(i int) error) error {
 	return nil
 }
 
-// keeping are the options of a simulation whose scrapes are added to runs, in their order.
-func (d *Drill) keeping(plane string, runs *[]*scrape.Run) models.Options {
+// optionsCollectingScrapes returns simulation options that append each run's scrapes to runs, in
+// run order.
+func (d *Drill) optionsCollectingScrapes(model string, runs *[]*scrape.Run) models.Options {
 	return models.Options{
-		Plane: plane, Workers: 1, Stock: d.Stock, Incidents: 1, // as few as a day takes
-		Alerts: func(_ context.Context, run *scrape.Run) ([]result.Alert, error) {
+		Plane: model, Workers: 1, Cache: d.Cache, IncidentSamples: 1, // the smallest number of incident samples that the flow model accepts
+		EvaluateAlerts: func(_ context.Context, run *scrape.Run) ([]result.Alert, error) {
 			*runs = append(*runs, run)
 			return nil, nil
 		},
 	}
 }
 
-// suffer runs a failure, and finds its harm. One that cannot be run says why.
-func (d *Drill) suffer(ctx context.Context, f *failure) error {
-	if f.why != "" {
+// runFailure simulates a failure and records its impact. If the failure cannot be simulated, it
+// records the reason in skipReason.
+func (d *Drill) runFailure(ctx context.Context, f *failure) error {
+	if f.skipReason != "" {
 		return nil
 	}
-	plane := d.plane
-	if what, _ := flow.Lacks(f.spec); what != "" || f.own {
-		plane = "auto"
+	model := d.modelName
+	if missing, _ := flow.FindUnsupported(f.spec); missing != "" || f.isUserDefined {
+		model = "auto"
 	}
-	set, err := models.Simulate(ctx, f.spec, d.keeping(plane, &f.runs))
+	set, err := models.Simulate(ctx, f.spec, d.optionsCollectingScrapes(model, &f.runs))
 	if err != nil {
-		f.why = err.Error()
+		f.skipReason = err.Error()
 		return ctx.Err()
 	}
-	for n, run := range f.runs { // as far as rules are judged on it
-		seen := *run.Spec
-		seen.Duration = min(seen.Duration, f.at+d.horizon())
-		if len(seen.Faults) == 0 && f != d.calm { // what has happened stands in the load
-			seen.Faults = []scenario.Fault{{At: f.at, Kind: scenario.ProducerCrash, Duration: scenario.Forever}}
-			run.WithoutFaults = func(context.Context) (*scrape.Run, error) { return d.calm.runs[n], nil }
+	for n, run := range f.runs { // trim each run to the period in which rules are evaluated
+		spec := *run.Spec
+		spec.Duration = min(spec.Duration, f.startsAt+d.observationPeriod())
+		if len(spec.Faults) == 0 && f != d.baseline { // the failure is a change in the load, so mark its start with a fault
+			spec.Faults = []scenario.Fault{{At: f.startsAt, Kind: scenario.ProducerCrash, Duration: scenario.Forever}}
+			run.WithoutFaults = func(context.Context) (*scrape.Run, error) { return d.baseline.runs[n], nil }
 		}
-		run.Spec, run.Count = &seen, min(run.Count, run.From(seen.Duration))
+		run.Spec, run.Count = &spec, min(run.Count, run.FirstScrapeFrom(spec.Duration))
 	}
 	for _, name := range result.LostNames() {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
-			f.lost += m.Mean
+			f.lostRecords += m.Mean
 		}
 	}
-	for i, o := range objectives.Judge(set, f.spec) {
-		// A few runs settle little: a time beyond its limit is enough.
-		asked := &f.spec.Objectives[i]
-		late := o.Unit == "s" && o.Observed > o.Limit && (asked.Op == scenario.OpLess || asked.Op == scenario.OpLessEqual)
-		if asked.Alert == nil && (o.Verdict == result.Fail || late) {
-			f.broken = append(f.broken, o.Expression)
+	for i, o := range objectives.Evaluate(set, f.spec) {
+		// A few runs rarely give a conclusive verdict, so a time above its limit also counts as a
+		// violation.
+		objective := &f.spec.Objectives[i]
+		late := o.Unit == "s" && o.Observed > o.Limit && (objective.Op == scenario.OpLess || objective.Op == scenario.OpLessEqual)
+		if objective.Alert == nil && (o.Verdict == result.Fail || late) {
+			f.violatedObjectives = append(f.violatedObjectives, o.Expression)
 		}
 	}
 	return nil
 }
 
-// harm is what a failure costs, in words; "": nothing.
-func (f *failure) harm() string {
+// describeImpact describes the records lost and the objectives violated by a failure, or returns ""
+// if there are none.
+func (f *failure) describeImpact() string {
 	var parts []string
-	if f.lost > 0 {
-		parts = append(parts, "loses "+result.Counted(int(math.Ceil(result.Round(f.lost, 3))), "record"))
+	if f.lostRecords > 0 {
+		parts = append(parts, "loses "+result.Plural(int(math.Ceil(result.RoundSignificant(f.lostRecords, 3))), "record"))
 	}
-	if len(f.broken) > 0 {
-		parts = append(parts, "breaks "+strings.Join(f.broken, ", "))
+	if len(f.violatedObjectives) > 0 {
+		parts = append(parts, "breaks "+strings.Join(f.violatedObjectives, ", "))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func (f *failure) matters() bool { return f.lasts || f.harm() != "" }
+func (f *failure) isSignificant() bool { return f.isPermanent || f.describeImpact() != "" }
 
-// live shows the scrapes of so many healthy days, from one on, to somebody, several at a time. Nothing is broken on them.
-func (d *Drill) live(ctx context.Context, what string, first int, see func(day int, run *scrape.Run) error) error {
-	return d.each(what, d.Days, func(day int) error {
+// forEachHealthyDay simulates the healthy days, numbered from first, and calls visit concurrently
+// with the scrapes of each. Their faults count as maintenance, not as failures.
+func (d *Drill) forEachHealthyDay(ctx context.Context, stage string, first int, visit func(day int, run *scrape.Run) error) error {
+	return d.runParallel(stage, d.HealthyDays, func(day int) error {
 		var runs []*scrape.Run
-		if _, err := models.Again(ctx, d.healthy(first+day), d.keeping(d.plane, &runs), first+day); err != nil {
+		if _, err := models.Rerun(ctx, d.healthyDaySpec(first+day), d.optionsCollectingScrapes(d.modelName, &runs), first+day); err != nil {
 			return fmt.Errorf("a healthy day: %w", err)
 		}
-		seen := *runs[0].Spec
-		seen.Faults, runs[0].Spec, runs[0].HasMaintenance = nil, &seen, true
-		return see(day, runs[0])
+		spec := *runs[0].Spec
+		spec.Faults, runs[0].Spec, runs[0].HasMaintenance = nil, &spec, true
+		return visit(day, runs[0])
 	})
 }
 
-// Judge says how good some rules are. Its healthy days are others than those by which Write finds thresholds.
-func (d *Drill) Judge(ctx context.Context, rules *alerts.Rules) (*quality.Quality, error) {
+// EvaluateRules measures how well rules detect the failures and how often they fire on healthy
+// days. It uses different healthy days from those to which GenerateRules fits thresholds.
+func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*quality.Quality, error) {
 	q := &quality.Quality{
-		Scenario: d.own.Name, Within: d.Within.Seconds(), Scrape: d.base.Scrape.Every().Seconds(), Days: d.Days, Healthy: d.healthyInWords(),
-		Skipped: append([]string{}, d.skipped...), Limits: []string{},
+		Scenario: d.original.Name, DetectionDeadline: d.DetectionDeadline.Seconds(), ScrapeInterval: d.base.Scrape.EffectiveInterval().Seconds(), HealthyDays: d.HealthyDays, HealthyDayDescription: d.describeHealthyDay(),
+		Skipped: append([]string{}, d.skipped...), Limitations: []string{},
 	}
-	days := make([][]result.Alert, d.Days)
-	if err := d.live(ctx, "healthy days", (d.Days+week-1)/week*week, func(day int, run *scrape.Run) (err error) {
+	days := make([][]result.Alert, d.HealthyDays)
+	if err := d.forEachHealthyDay(ctx, "healthy days", (d.HealthyDays+daysPerWeek-1)/daysPerWeek*daysPerWeek, func(day int, run *scrape.Run) (err error) {
 		days[day], err = rules.Evaluate(ctx, run)
 		return err
 	}); err != nil {
 		return nil, err
 	}
-	q.Judge(result.SumAlerts(days), float64(d.Days)*d.healthy(0).Duration.Seconds())
+	q.AddHealthyDays(result.AggregateAlerts(days), float64(d.HealthyDays)*d.healthyDaySpec(0).Duration.Seconds())
 	all := d.failures
-	told := make([][]result.Alert, len(all))
-	if err := d.each("rules on failures", len(all), func(i int) (err error) {
+	fired := make([][]result.Alert, len(all))
+	if err := d.runParallel("rules on failures", len(all), func(i int) (err error) {
 		runs := make([][]result.Alert, len(all[i].runs))
 		for n := 0; n < len(runs) && err == nil; n++ {
 			runs[n], err = rules.Evaluate(ctx, all[i].runs[n])
 		}
-		told[i] = result.SumAlerts(runs)
+		fired[i] = result.AggregateAlerts(runs)
 		return err
 	}); err != nil {
 		return nil, err
 	}
 	for i, f := range d.failures {
-		own := told[i]
-		for k := range own {
-			if f.lasts {
-				foresee(&own[k], d.Within)
+		failureAlerts := fired[i]
+		for k := range failureAlerts {
+			if f.isPermanent {
+				predictPendingFirings(&failureAlerts[k], d.DetectionDeadline)
 			}
 		}
-		q.Add(quality.Failure{Name: f.name, Harm: f.harm(), Matters: f.matters(), Runs: len(f.runs)}, own)
+		q.AddFailure(quality.Failure{Name: f.name, Impact: f.describeImpact(), IsSignificant: f.isSignificant(), Runs: len(f.runs)}, failureAlerts)
 	}
-	q.Compare()
+	q.FindRedundantRules()
 	return q, nil
 }
 
-// foresee lets an alert fire that has been pending since soon after a failure which does not end.
-func foresee(a *result.Alert, soon time.Duration) {
+// predictPendingFirings counts a still pending alert as firing at its due time, if it became
+// pending within deadline of a permanent failure.
+func predictPendingFirings(a *result.Alert, deadline time.Duration) {
 	for run, due := range a.Due {
-		if since := due - float64(a.For); math.IsNaN(a.Times[run]) && since >= 0 && since <= soon.Seconds() {
+		if since := due - float64(a.For); math.IsNaN(a.Times[run]) && since >= 0 && since <= deadline.Seconds() {
 			a.Times[run] = due
 		}
 	}

@@ -18,9 +18,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestAThresholdPartsDeploysFromFailures: a deploy brings a lag of 5,000 for four scrapes above the usual 100, and a failure
-// 1,000 more at each scrape. A for: that outlasts the deploy leaves the widest gap.
-func TestAThresholdPartsDeploysFromFailures(t *testing.T) {
+// TestFittedRuleSeparatesDeploysFromFailures uses a deploy that raises the lag from 100 to 5,000
+// for four scrapes, and a failure that adds 1,000 at each scrape. A "for" duration that outlasts
+// the deploy gives the widest gap.
+func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 	t.Parallel()
 	const rows, inTime = 40, 19
 	day, failure := slices.Repeat([]float64{100}, 100), make([]float64, rows)
@@ -28,23 +29,24 @@ func TestAThresholdPartsDeploysFromFailures(t *testing.T) {
 	for k := range failure {
 		failure[k] = 1000 * float64(k)
 	}
-	x := &fitting{signal: signal{kind: tooHigh}}
-	x.days, x.failures = []profile{x.profileOf(day, 0, len(day), rows)}, [][]profile{{x.profileOf(failure, 0, inTime, rows)}}
-	x.choose([]sighting{{0, 0}}, inTime)
-	// Rows from 5 on are quiet at 150. Up to 17 the failure stays clearly above that: (18 − 17) · 1,000.
-	if x.row != 11 || x.limit() != 600 {
-		t.Errorf("for %d scrapes above %v, want 11 and 600", x.row, x.limit())
+	x := &fittedRule{signal: signal{kind: tooHigh}}
+	x.healthyProfiles, x.failureProfiles = []severityProfile{x.severityProfileOf(day, 0, len(day), rows)}, [][]severityProfile{{x.severityProfileOf(failure, 0, inTime, rows)}}
+	x.chooseForAndThreshold([]failureRun{{0, 0}}, inTime)
+	// With "for" durations of 5 scrapes or more, 150 is a safe threshold. Up to 17 scrapes, the
+	// failure stays well above it: (18 − 17) · 1,000.
+	if x.forScrapes != 11 || x.ruleThreshold() != 600 {
+		t.Errorf("for %d scrapes above %v, want 11 and 600", x.forScrapes, x.ruleThreshold())
 	}
-	always := &fitting{signal: signal{kind: state}}
-	always.days = []profile{always.profileOf(day, 0, len(day), rows)}
-	if always.choose(nil, inTime); always.row != -1 {
-		t.Errorf("what is true all day has a rule that waits for %d scrapes", always.row)
+	always := &fittedRule{signal: signal{kind: booleanCondition}}
+	always.healthyProfiles = []severityProfile{always.severityProfileOf(day, 0, len(day), rows)}
+	if always.chooseForAndThreshold(nil, inTime); always.forScrapes != -1 {
+		t.Errorf("what is true all day has a rule that waits for %d scrapes", always.forScrapes)
 	}
 }
 
-// TestWrittenRulesAndWellKnownOnes has a producer with acks=1, which loses records when its leader pauses for less long
-// than a restart takes.
-func TestWrittenRulesAndWellKnownOnes(t *testing.T) {
+// TestQualityOfGeneratedAndHandwrittenRules uses a producer with acks=1, which loses records during
+// a leader pause that is shorter than a restart.
+func TestQualityOfGeneratedAndHandwrittenRules(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("it simulates fifteen failures and six days")
@@ -59,39 +61,39 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, err := New(t.Context(), spec, Options{Within: 4 * time.Minute, Days: 2, Runs: 1, Stock: &models.Stock{}})
+	d, err := New(t.Context(), spec, Options{DetectionDeadline: 4 * time.Minute, HealthyDays: 2, Runs: 1, Cache: &models.Cache{}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, q, err := d.Write(t.Context())
+	text, q, err := d.GenerateRules(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, f := range q.Failures {
-		said := slices.ContainsFunc(q.Limits, func(words string) bool { return strings.Contains(words, f.Name) })
-		if brief := strings.Contains(f.Name, "pauses") || strings.Contains(f.Name, "is back"); f.Matters && f.Noticed == said || !brief && !f.Noticed {
-			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Harm, f.Noticed, said)
+		isExplained := slices.ContainsFunc(q.Limitations, func(sentence string) bool { return strings.Contains(sentence, f.Name) })
+		if brief := strings.Contains(f.Name, "pauses") || strings.Contains(f.Name, "is back"); f.IsSignificant && f.Detected == isExplained || !brief && !f.Detected {
+			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Impact, f.Detected, isExplained)
 		}
 	}
-	if q.False() > 0 || len(q.Failures) < 13 || len(q.Rules) != 10 {
-		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v", q.False(), len(q.Rules), len(q.Failures), q.Skipped)
+	if q.FalseAlarmsPerMonth() > 0 || len(q.Failures) < 13 || len(q.Rules) != 10 {
+		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v", q.FalseAlarmsPerMonth(), len(q.Rules), len(q.Failures), q.Skipped)
 	}
-	checkQuietDuringReassignment(t, text)
+	checkNoAlertsDuringReassignment(t, text)
 
 	rules, _ := alerts.Read([]scenario.RuleFile{{Text: `groups: [{name: g, rules: [
   {alert: Loud, expr: sum(kafka_consumergroup_lag) > 1, for: 1m},
   {alert: ByBroker, expr: kafka_server_replicamanager_underreplicatedpartitions > 0},
   {alert: ByPartition, expr: kafka_cluster_partition_underreplicated > 0},
   {alert: Clock, expr: vector(time() % 86400) > 1200}]}]`}})
-	if q, err = d.Judge(t.Context(), rules); err != nil {
+	if q, err = d.EvaluateRules(t.Context(), rules); err != nil {
 		t.Fatal(err)
 	}
 	dead := q.Failures[slices.IndexFunc(q.Failures, func(f quality.Failure) bool { return f.Name == "all consumers die" })]
-	if !q.Rules[0].Always || dead.Noticed || q.Rules[1].False == 0 || len(q.Same) != 1 || !slices.Equal(q.Same[0], []string{"ByBroker", "ByPartition"}) ||
-		math.IsNaN(float64(q.Failures[0].First.After.P50)) {
+	if !q.Rules[0].AlwaysFires || dead.Detected || q.Rules[1].FalseAlarmsPerMonth == 0 || len(q.RedundantRules) != 1 || !slices.Equal(q.RedundantRules[0], []string{"ByBroker", "ByPartition"}) ||
+		math.IsNaN(float64(q.Failures[0].First.TimeToFire.P50)) {
 		t.Errorf("a rule that always fires tells of nothing, and two on the ISR say the same and fire at restarts; got %+v", q)
 	}
-	if q.Tells(3) {
+	if q.DetectsAnyFailure(3) {
 		t.Errorf("a rule that fires 20 min into any run is credited with a failure; got %+v", q.Failures)
 	}
 
@@ -108,9 +110,9 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	}
 }
 
-// checkQuietDuringReassignment fails if a generated rule fires for a healthy cluster with a KIP-848
-// group and a reassignment that lasts longer than any rule's for period.
-func checkQuietDuringReassignment(t *testing.T, generated string) {
+// checkNoAlertsDuringReassignment fails if a generated rule fires for a healthy cluster with a
+// KIP-848 group and a reassignment that lasts longer than any rule's "for" duration.
+func checkNoAlertsDuringReassignment(t *testing.T, generated string) {
 	t.Helper()
 	const control = `  - {name: control, rules: [{alert: Reassigning, for: 10m, expr: kafka_topic_partition_under_replicated_partition > 0}]}`
 	rules, problems := alerts.Read([]scenario.RuleFile{{Text: generated + control}})
@@ -129,11 +131,11 @@ faults: [{at: 30 min, kind: reassign, topics: [orders], to: [2, 3, 4], throttle:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "flow", Workers: 1, Incidents: 1, Alerts: rules.Evaluate})
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "flow", Workers: 1, IncidentSamples: 1, EvaluateAlerts: rules.Evaluate})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, a := range result.ByName(set.Alerts) {
+	for _, a := range result.MergeAlertsByName(set.Alerts) {
 		if (a.Fired > 0) != (a.Rule == "Reassigning") || a.Blind {
 			t.Errorf("during a reassignment, %s fired in %d runs; it has no series: %v", a.Rule, a.Fired, a.Blind)
 		}

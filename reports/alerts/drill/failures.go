@@ -15,181 +15,189 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A failure is one kind, in a scenario of its own.
+// A failure is one kind of failure, with the scenario that simulates it and the results.
 type failure struct {
-	name  string
-	spec  *scenario.Spec
-	at    time.Duration
-	lasts bool   // until somebody acts
-	own   bool   // it is the user's
-	meant string // the name of the written rules that are for it
-	why   string // it was not simulated
+	name          string
+	spec          *scenario.Spec
+	startsAt      time.Duration
+	isPermanent   bool   // persists until an operator intervenes
+	isUserDefined bool   // built from the faults in the user's scenario
+	intendedRule  string // name of the generated rule that should detect this failure
+	skipReason    string // why the failure was not simulated; "" if it was
 
-	runs   []*scrape.Run
-	lost   float64  // records a run
-	broken []string // objectives
+	runs               []*scrape.Run
+	lostRecords        float64  // mean number of records lost per run
+	violatedObjectives []string // expressions of the objectives that the failure violates
 }
 
-// horizon is for how long rules are watched after a failure: public ones wait for up to 15 minutes.
-func (d *Drill) horizon() time.Duration {
-	if d.plane == "batch" {
-		return d.Within + time.Minute
+// observationPeriod returns how long rules are evaluated after a failure starts. Published rule
+// sets wait up to 15 minutes before firing.
+func (d *Drill) observationPeriod() time.Duration {
+	if d.modelName == "batch" {
+		return d.DetectionDeadline + time.Minute
 	}
-	return max(2*d.Within, 20*time.Minute)
+	return max(2*d.DetectionDeadline, 20*time.Minute)
 }
 
-// plan makes the failures. Each hits all clusters, or all groups, at once.
-func (d *Drill) plan() {
+// planFailures builds the list of failures. Each affects all clusters, or all consumer groups, at
+// once.
+func (d *Drill) planFailures() {
 	at := time.Minute
-	if d.plane == "flow" {
-		at = 10 * time.Minute // for autoscalers to find their level
+	if d.modelName == "flow" {
+		at = 10 * time.Minute // gives autoscalers time to stabilize
 	}
-	peak := func(c *scenario.Curve) unit.Rate { return slices.Max(d.levels(c)) }
-	trough := func(c *scenario.Curve) unit.Rate { return slices.Min(d.levels(c)) }
-	add := func(f failure, load func(*scenario.Curve) unit.Rate, faults func(*scenario.Spec) []scenario.Fault) {
-		f.at, f.spec = at, d.steady(at+d.horizon(), load)
-		if f.spec.Faults = faults(f.spec); len(f.spec.Faults) == 0 { // the cluster cannot have it
+	peak := func(c *scenario.RateCurve) unit.Rate { return slices.Max(d.dailyRates(c)) }
+	trough := func(c *scenario.RateCurve) unit.Rate { return slices.Min(d.dailyRates(c)) }
+	add := func(f failure, load func(*scenario.RateCurve) unit.Rate, faults func(*scenario.Spec) []scenario.Fault) {
+		f.startsAt, f.spec = at, d.constantLoadSpec(at+d.observationPeriod(), load)
+		if f.spec.Faults = faults(f.spec); len(f.spec.Faults) == 0 { // the failure does not apply to this cluster
 			return
 		}
 		for i := range f.spec.Faults {
 			f.spec.Faults[i].At, f.spec.Faults[i].Topic = at, -1
 		}
-		f.lasts = f.spec.Faults[0].Duration == scenario.Forever
-		d.afford(&f)
+		f.isPermanent = f.spec.Faults[0].Duration == scenario.Forever
+		d.shrinkForBatchModel(&f)
 		d.failures = append(d.failures, &f)
 	}
-	d.calm = &failure{spec: d.steady(at+d.horizon(), peak), at: at}
-	d.planOwn()
+	d.baseline = &failure{spec: d.constantLoadSpec(at+d.observationPeriod(), peak), startsAt: at}
+	d.planUserFailures()
 	const forever = scenario.Forever
-	add(failure{name: "a broker dies", meant: brokerDown}, peak, leaders(scenario.BrokerCrash, forever))
-	add(failure{name: "a broker freezes", meant: brokerDown}, peak, leaders(scenario.BrokerPause, forever))
-	add(failure{name: "two brokers die", meant: underMinISR}, peak, twoBrokers)
-	add(failure{name: "a rack is lost", meant: underReplicated}, peak, racks)
-	add(failure{name: "a leader is cut off from the other servers", meant: underReplicated}, peak, cutOff)
-	add(failure{name: "most controllers die", meant: noController}, peak, controllers)
-	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaders(scenario.BrokerCrash, 30*time.Second))
-	add(failure{name: "a leader pauses for 15 s"}, peak, leaders(scenario.BrokerPause, 15*time.Second))
-	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaders(scenario.DiskLoss, 2*time.Minute))
-	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, members(scenario.ConsumerCrash, 1, time.Minute, 0))
-	add(failure{name: "a consumer hangs", meant: partitionBehind}, peak, members(scenario.SlowDownstream, 1, forever, 0.01))
-	add(failure{name: "consumers manage 70 % of the load", meant: lagHigh}, peak, members(scenario.SlowDownstream, 0, forever, 0.7))
-	add(failure{name: "all consumers die", meant: lagHigh}, peak, members(scenario.ConsumerCrash, 0, forever, 0))
-	if slices.ContainsFunc(curves(d.base), func(c *scenario.Curve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
-		add(failure{name: "all consumers die at the lowest load", meant: lagHigh}, trough, members(scenario.ConsumerCrash, 0, forever, 0))
+	add(failure{name: "a broker dies", intendedRule: brokerDownAlert}, peak, leaderFaults(scenario.BrokerCrash, forever))
+	add(failure{name: "a broker freezes", intendedRule: brokerDownAlert}, peak, leaderFaults(scenario.BrokerPause, forever))
+	add(failure{name: "two brokers die", intendedRule: underMinISRAlert}, peak, twoBrokerCrashFaults)
+	add(failure{name: "a rack is lost", intendedRule: underReplicatedAlert}, peak, rackLossFaults)
+	add(failure{name: "a leader is cut off from the other servers", intendedRule: underReplicatedAlert}, peak, leaderIsolationFaults)
+	add(failure{name: "most controllers die", intendedRule: noControllerAlert}, peak, quorumLossFaults)
+	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaderFaults(scenario.BrokerCrash, 30*time.Second))
+	add(failure{name: "a leader pauses for 15 s"}, peak, leaderFaults(scenario.BrokerPause, 15*time.Second))
+	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaderFaults(scenario.DiskLoss, 2*time.Minute))
+	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, consumerFaults(scenario.ConsumerCrash, 1, time.Minute, 0))
+	add(failure{name: "a consumer hangs", intendedRule: partitionLagAlert}, peak, consumerFaults(scenario.SlowDownstream, 1, forever, 0.01))
+	add(failure{name: "consumers manage 70 % of the load", intendedRule: lagHighAlert}, peak, consumerFaults(scenario.SlowDownstream, 0, forever, 0.7))
+	add(failure{name: "all consumers die", intendedRule: lagHighAlert}, peak, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
+	if slices.ContainsFunc(loadCurves(d.base), func(c *scenario.RateCurve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
+		add(failure{name: "all consumers die at the lowest load", intendedRule: lagHighAlert}, trough, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
 	}
-	silence := &failure{name: "producers stop writing", meant: topicSilent, lasts: true, at: at, spec: d.steady(at+d.horizon(), peak)}
-	for _, c := range curves(silence.spec) {
-		*c = scenario.Curve{Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}}}
+	noTraffic := &failure{name: "producers stop writing", intendedRule: topicSilentAlert, isPermanent: true, startsAt: at, spec: d.constantLoadSpec(at+d.observationPeriod(), peak)}
+	for _, c := range loadCurves(noTraffic.spec) {
+		*c = scenario.RateCurve{Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}}}
 	}
-	silence.spec.Objectives = nil // which say nothing of what was never offered
-	d.failures = append(d.failures, silence)
+	noTraffic.spec.Objectives = nil // objectives do not account for records that were never offered
+	d.failures = append(d.failures, noTraffic)
 }
 
-// mostOwn is how many failures are made of a scenario's own faults.
-const mostOwn = 6
+// maxUserFailures limits the number of failures built from the faults in the user's scenario.
+const maxUserFailures = 6
 
-// planOwn makes one of each few of them that begin together, in the scenario as it is.
-func (d *Drill) planOwn() {
-	faults := slices.DeleteFunc(slices.Clone(d.own.Faults), func(f scenario.Fault) bool { return f.Process != nil || f.At >= d.own.Duration })
+// planUserFailures groups the user's faults that start close together into one failure each. These
+// failures run in the user's scenario with its original load.
+func (d *Drill) planUserFailures() {
+	faults := slices.DeleteFunc(slices.Clone(d.original.Faults), func(f scenario.Fault) bool { return f.Process != nil || f.At >= d.original.Duration })
 	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
-	for len(faults) > 0 && len(d.failures) < mostOwn && d.own.Duration <= week*day {
-		spec, n := *d.own, 1
-		for n < len(faults) && faults[n].At < faults[0].At+d.Within {
+	for len(faults) > 0 && len(d.failures) < maxUserFailures && d.original.Duration <= daysPerWeek*day {
+		spec, n := *d.original, 1
+		for n < len(faults) && faults[n].At < faults[0].At+d.DetectionDeadline {
 			n++
 		}
-		spec.Faults, spec.Replications, spec.Duration = faults[:n:n], d.Runs, max(spec.Duration, faults[0].At+d.Within+time.Second)
-		f := &failure{name: "the scenario's own (" + result.AboutSpec(&spec).Faults[0].InWords(), spec: &spec, at: faults[0].At, own: true}
+		spec.Faults, spec.Replications, spec.Duration = faults[:n:n], d.Runs, max(spec.Duration, faults[0].At+d.DetectionDeadline+time.Second)
+		f := &failure{name: "the scenario's own (" + result.NewAbout(&spec).Faults[0].Describe(), spec: &spec, startsAt: faults[0].At, isUserDefined: true}
 		if n > 1 {
 			f.name += fmt.Sprintf(", and %d more", n-1)
 		}
 		f.name += ")"
-		f.lasts = slices.ContainsFunc(spec.Faults, func(x scenario.Fault) bool {
-			return x.Kind.HitsServers() && x.Kind.Traits().Stops && x.Duration >= d.Within
+		f.isPermanent = slices.ContainsFunc(spec.Faults, func(x scenario.Fault) bool {
+			return x.Kind.AffectsServers() && x.Kind.Traits().StopsTarget && x.Duration >= d.DetectionDeadline
 		})
 		d.failures, faults = append(d.failures, f), faults[n:]
 	}
 	if len(faults) > 0 {
-		d.skipped = append(d.skipped, fmt.Sprintf("%s of the scenario's own: the first %d failures of a week at most are taken", result.Counted(len(faults), "fault"), mostOwn))
+		d.skipped = append(d.skipped, fmt.Sprintf("%s of the scenario's own: the first %d failures of a week at most are taken", result.Plural(len(faults), "fault"), maxUserFailures))
 	}
 }
 
-// quick is how many events a run may have that is simulated batch by batch beside days: about a second.
-const quick = 3e6
+// maxBatchEvents limits the events of a batch model run when the rest of the drill uses the flow
+// model. That many events take about a second.
+const maxBatchEvents = 3e6
 
-// afford makes a failure that no day knows short, and its load low if it has to. What it does to brokers does not depend on that.
-func (d *Drill) afford(f *failure) {
-	if what, _ := flow.Lacks(f.spec); what == "" || d.plane == "batch" {
+// shrinkForBatchModel shortens a failure that the flow model does not support, and lowers its load
+// if necessary. The failure's effect on the brokers does not depend on duration or load.
+func (d *Drill) shrinkForBatchModel(f *failure) {
+	if missing, _ := flow.FindUnsupported(f.spec); missing == "" || d.modelName == "batch" {
 		return
 	}
-	if lacking := f.spec.UnsupportedBy(scenario.BatchPlane); len(lacking) > 0 {
-		f.why = "a day does not have this fault, and the scenario cannot be simulated batch by batch"
+	if lacking := f.spec.UnsupportedBy(scenario.BatchModel); len(lacking) > 0 {
+		f.skipReason = "a day does not have this fault, and the scenario cannot be simulated batch by batch"
 		return
 	}
-	f.at, f.spec.Duration = time.Minute, time.Minute+d.Within+time.Second
+	f.startsAt, f.spec.Duration = time.Minute, time.Minute+d.DetectionDeadline+time.Second
 	for i := range f.spec.Faults {
-		f.spec.Faults[i].At = f.at
+		f.spec.Faults[i].At = f.startsAt
 	}
-	if total := offered(f.spec, -1); batch.EstimateEvents(f.spec) > quick && total > 100 {
-		for _, c := range curves(f.spec) {
+	if total := offeredRate(f.spec, -1); batch.EstimateEvents(f.spec) > maxBatchEvents && total > 100 {
+		for _, c := range loadCurves(f.spec) {
 			c.Peak *= unit.Rate(100 / total)
 		}
 		f.name += ", at 100 records/s"
 	}
-	if batch.EstimateEvents(f.spec) > quick {
-		f.why = "a day does not have this fault, and the cluster is too large to be simulated batch by batch for minutes"
+	if batch.EstimateEvents(f.spec) > maxBatchEvents {
+		f.skipReason = "a day does not have this fault, and the cluster is too large to be simulated batch by batch for minutes"
 	}
 }
 
-// steady is the scenario with loads that stay at one level.
-func (d *Drill) steady(duration time.Duration, level func(*scenario.Curve) unit.Rate) *scenario.Spec {
-	spec := d.copied(duration)
-	for _, c := range curves(spec) {
-		*c = scenario.Curve{Shape: scenario.ConstantRate, Peak: level(c), Weekend: 1}
+// constantLoadSpec returns the scenario without faults, with every load held at the rate that level
+// returns.
+func (d *Drill) constantLoadSpec(duration time.Duration, level func(*scenario.RateCurve) unit.Rate) *scenario.Spec {
+	spec := d.cloneBaseSpec(duration)
+	for _, c := range loadCurves(spec) {
+		*c = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: level(c), Weekend: 1}
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Autoscaler != nil {
 			const busy = 0.7
-			g.Members = g.PerPod() * max(1, min(g.MostPods(), max(g.Pods(), g.PodsFor(int(math.Ceil(work(spec, g)/busy))))))
+			g.Members = g.ConsumersPerPod() * max(1, min(g.MaxPods(), max(g.InitialPods(), g.PodsFor(int(math.Ceil(busyMembers(spec, g)/busy))))))
 		}
 	}
 	spec.Replications = d.Runs
 	return spec
 }
 
-// work is how many members a group's steady load keeps busy.
-func work(spec *scenario.Spec, g *scenario.Group) (members float64) {
+// busyMembers returns how many members of a group its constant load keeps busy.
+func busyMembers(spec *scenario.Spec, g *scenario.Group) (members float64) {
 	for _, t := range g.Topics {
-		members += offered(spec, t) * g.Processing.Time.Seconds() / float64(g.Processing.Threads)
+		members += offeredRate(spec, t) * g.Processing.Time.Seconds() / float64(g.Processing.Threads)
 	}
 	return members
 }
 
-// offered is how many records a second come to a topic at a steady load; to all for −1.
-func offered(spec *scenario.Spec, topic int) (rate float64) {
+// offeredRate returns the records per second written to a topic at constant load, or to all topics
+// if topic is −1.
+func offeredRate(spec *scenario.Spec, topic int) (rate float64) {
 	for i := range spec.Producers {
 		switch p := &spec.Producers[i]; {
 		case topic < 0:
 			rate += float64(p.Rate.Peak)
-		case slices.Contains(p.Writes(), topic):
-			rate += float64(p.Rate.Peak) / float64(len(p.Writes()))
+		case slices.Contains(p.TopicIndexes(), topic):
+			rate += float64(p.Rate.Peak) / float64(len(p.TopicIndexes()))
 		}
 	}
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
 			if to := spec.Groups[i].Forward; to != nil && *to == topic {
-				rate += offered(spec, t)
+				rate += offeredRate(spec, t)
 			}
 		}
 	}
 	return rate
 }
 
-// inEachCluster makes faults that hit the first partition of the topic with the most records in each cluster.
-func inEachCluster(spec *scenario.Spec, faults func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault) (all []scenario.Fault) {
+// faultsPerCluster builds faults for each cluster, targeting the leader of the first partition of
+// its busiest topic.
+func faultsPerCluster(spec *scenario.Spec, faults func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault) (all []scenario.Fault) {
 	for c := range spec.Clusters {
 		busiest := -1
 		for t := range spec.Topics {
-			if spec.Topics[t].Cluster == c && (busiest < 0 || offered(spec, t) > offered(spec, busiest)) {
+			if spec.Topics[t].Cluster == c && (busiest < 0 || offeredRate(spec, t) > offeredRate(spec, busiest)) {
 				busiest = t
 			}
 		}
@@ -200,17 +208,18 @@ func inEachCluster(spec *scenario.Spec, faults func(c *scenario.Cluster, leader 
 	return all
 }
 
-func leaders(kind scenario.FaultKind, lasts time.Duration) func(*scenario.Spec) []scenario.Fault {
+func leaderFaults(kind scenario.FaultKind, duration time.Duration) func(*scenario.Spec) []scenario.Fault {
 	return func(spec *scenario.Spec) []scenario.Fault {
-		return inEachCluster(spec, func(_ *scenario.Cluster, leader scenario.Target) []scenario.Fault {
-			return []scenario.Fault{{Kind: kind, Target: leader, Duration: lasts}}
+		return faultsPerCluster(spec, func(_ *scenario.Cluster, leader scenario.Target) []scenario.Fault {
+			return []scenario.Fault{{Kind: kind, Target: leader, Duration: duration}}
 		})
 	}
 }
 
-// twoBrokers takes a follower first: a day knows the next leader at once, who is no follower any more.
-func twoBrokers(spec *scenario.Spec) []scenario.Fault {
-	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
+// twoBrokerCrashFaults crashes a follower and the leader. The follower comes first because the flow
+// model elects the next leader immediately, and that broker would no longer be a follower.
+func twoBrokerCrashFaults(spec *scenario.Spec) []scenario.Fault {
+	return faultsPerCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
 		if len(c.Brokers) < 3 || spec.Topics[leader.Topic].ReplicationFactor < 2 {
 			return nil
 		}
@@ -220,8 +229,8 @@ func twoBrokers(spec *scenario.Spec) []scenario.Fault {
 	})
 }
 
-func racks(spec *scenario.Spec) []scenario.Fault {
-	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
+func rackLossFaults(spec *scenario.Spec) []scenario.Fault {
+	return faultsPerCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
 		if all := c.Racks(); len(all) < 2 || c.Brokers[0].Rack == "" {
 			return nil
 		}
@@ -229,9 +238,10 @@ func racks(spec *scenario.Spec) []scenario.Fault {
 	})
 }
 
-// cutOff has the leader on both sides: nobody is cut off from himself.
-func cutOff(spec *scenario.Spec) []scenario.Fault {
-	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
+// leaderIsolationFaults partitions the leader from all other brokers and controllers. The leader
+// appears on both sides, which is harmless because a node is never partitioned from itself.
+func leaderIsolationFaults(spec *scenario.Spec) []scenario.Fault {
+	return faultsPerCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
 		if len(c.Brokers) < 2 {
 			return nil
 		}
@@ -246,9 +256,10 @@ func cutOff(spec *scenario.Spec) []scenario.Fault {
 	})
 }
 
-// controllers leaves no majority of dedicated ones. Where brokers are controllers too, two of them that die do that.
-func controllers(spec *scenario.Spec) []scenario.Fault {
-	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) (all []scenario.Fault) {
+// quorumLossFaults crashes enough dedicated controllers to lose the majority. In combined mode,
+// twoBrokerCrashFaults has that effect.
+func quorumLossFaults(spec *scenario.Spec) []scenario.Fault {
+	return faultsPerCluster(spec, func(c *scenario.Cluster, leader scenario.Target) (all []scenario.Fault) {
 		for i := range (c.Controllers + 1) / 2 {
 			target := scenario.Target{Kind: scenario.TargetController, Cluster: leader.Cluster, Node: 101 + i}
 			all = append(all, scenario.Fault{Kind: scenario.ControllerCrash, Target: target, Duration: scenario.Forever})
@@ -257,20 +268,21 @@ func controllers(spec *scenario.Spec) []scenario.Fault {
 	})
 }
 
-// members hits a member of each group, or all for 0. One that is slow manages a share of its load.
-func members(kind scenario.FaultKind, member int, lasts time.Duration, manages float64) func(*scenario.Spec) []scenario.Fault {
+// consumerFaults returns a builder of faults for one member of each group, or for all members if
+// member is 0. A slowed member can process the fraction capacityRatio of its load.
+func consumerFaults(kind scenario.FaultKind, member int, duration time.Duration, capacityRatio float64) func(*scenario.Spec) []scenario.Fault {
 	return func(spec *scenario.Spec) (all []scenario.Fault) {
 		for i := range spec.Groups {
 			g := &spec.Groups[i]
-			f := scenario.Fault{Kind: kind, Target: scenario.Target{Kind: scenario.TargetMember, Cluster: g.Cluster, Group: i, Node: member}, Duration: lasts}
+			f := scenario.Fault{Kind: kind, Target: scenario.Target{Kind: scenario.TargetMember, Cluster: g.Cluster, Group: i, Node: member}, Duration: duration}
 			partitions := 0
 			for _, t := range g.Topics {
 				partitions += spec.Topics[t].Partitions
 			}
-			if busy := work(spec, g) / float64(min(g.Members, partitions)); manages > 0 && busy > 0 {
-				f.Factor = max(1, 1/(manages*busy))
+			if busy := busyMembers(spec, g) / float64(min(g.Members, partitions)); capacityRatio > 0 && busy > 0 {
+				f.Factor = max(1, 1/(capacityRatio*busy))
 			}
-			if g.Members > 0 && (manages == 0 || f.Factor > 0) {
+			if g.Members > 0 && (capacityRatio == 0 || f.Factor > 0) {
 				all = append(all, f)
 			}
 		}

@@ -5,174 +5,186 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/reports/alerts"
 )
 
-// A profile says how bad a signal was in some time: at i, the worst that it stayed for i+1 scrapes in a row. A rule whose
-// for: is i scrapes fires at any threshold below that. A state is 1 or 0, and what is bad when it is low is its reciprocal.
-type profile []float64
+// A severityProfile summarizes a signal over a period: element i is the highest severity that the
+// signal sustained for i+1 consecutive scrapes. A rule with a "for" duration of i scrapes fires at
+// any threshold below that value. A boolean signal has severity 1 or 0, and a signal that is bad
+// when low uses its reciprocal.
+type severityProfile []float64
 
-// profileOf is that of the values of a signal, for rows that end at from..to−1.
-func (s *signal) profileOf(values []float64, from, to, rows int) profile {
-	bad := make([]float64, min(to, len(values)))
-	for k := range bad {
+// severityProfileOf returns the profile of a signal's values, over the runs of consecutive scrapes
+// that end at from..to−1.
+func (s *signal) severityProfileOf(values []float64, from, to, length int) severityProfile {
+	severity := make([]float64, min(to, len(values)))
+	for k := range severity {
 		switch v := values[k]; {
 		case math.IsNaN(v):
-		case s.kind == state:
-			bad[k] = 1
+		case s.kind == booleanCondition:
+			severity[k] = 1
 		case s.kind == tooLow:
-			bad[k] = 1 / v
+			severity[k] = 1 / v
 		default:
-			bad[k] = v
+			severity[k] = v
 		}
 	}
-	p, least := make(profile, rows), slices.Clone(bad)
+	p, windowMin := make(severityProfile, length), slices.Clone(severity)
 	for i := range p {
-		for k := max(from, i); k < len(bad); k++ {
-			least[k] = min(least[k], bad[k-i])
-			p[i] = max(p[i], least[k])
+		for k := max(from, i); k < len(severity); k++ {
+			windowMin[k] = min(windowMin[k], severity[k-i])
+			p[i] = max(p[i], windowMin[k])
 		}
 	}
 	return p
 }
 
-// A fitting is a signal with all that was seen of it, and the rule that comes of that.
-type fitting struct {
+// A fittedRule is a signal, its observed profiles and the rule parameters fitted to them.
+type fittedRule struct {
 	signal
-	days     []profile   // healthy ones
-	failures [][]profile // by failure and run, until it is to be detected
+	healthyProfiles []severityProfile   // one per healthy day
+	failureProfiles [][]severityProfile // indexed by failure and run; each ends at the detection deadline
 
-	row       int     // its for:, in scrapes; −1: no rule of it is quiet
-	threshold float64 // as a profile has it
+	forScrapes int     // "for" duration in scrapes; −1 if every choice causes false alarms
+	threshold  float64 // on the severityProfile scale; see ruleThreshold
 }
 
-// A sighting is a run of a failure.
-type sighting struct{ failure, run int }
+// A failureRun identifies one run of one failure.
+type failureRun struct{ failure, run int }
 
-// observe evaluates the signals on healthy days and in all failures.
-func (d *Drill) observe(ctx context.Context) ([]*fitting, error) {
-	var all []*fitting
+// evaluateSignals computes the severity profile of every signal on the healthy days and in all
+// failure runs.
+func (d *Drill) evaluateSignals(ctx context.Context) ([]*fittedRule, error) {
+	var all []*fittedRule
 	var expressions []string
 	for _, s := range d.signals() {
-		all, expressions = append(all, &fitting{signal: s, days: make([]profile, d.Days), failures: make([][]profile, len(d.failures))}), append(expressions, s.expr)
+		all, expressions = append(all, &fittedRule{signal: s, healthyProfiles: make([]severityProfile, d.HealthyDays), failureProfiles: make([][]severityProfile, len(d.failures))}), append(expressions, s.expr)
 	}
-	rows := int(d.horizon() / d.base.Scrape.Every())
-	if err := d.live(ctx, "thresholds", 0, func(day int, run *scrape.Run) error {
-		values, err := alerts.Values(ctx, run, expressions)
+	length := int(d.observationPeriod() / d.base.Scrape.EffectiveInterval())
+	if err := d.forEachHealthyDay(ctx, "thresholds", 0, func(day int, run *scrape.Run) error {
+		values, err := alerts.MaxValues(ctx, run, expressions)
 		for i := range values {
-			all[i].days[day] = all[i].profileOf(values[i], 0, run.Count, rows)
+			all[i].healthyProfiles[day] = all[i].severityProfileOf(values[i], 0, run.Count, length)
 		}
 		return err
 	}); err != nil {
 		return nil, err
 	}
-	return all, d.each("signals in failures", len(d.failures), func(n int) error {
+	return all, d.runParallel("signals in failures", len(d.failures), func(n int) error {
 		f := d.failures[n]
 		for _, run := range f.runs {
-			values, err := alerts.Values(ctx, run, expressions)
+			values, err := alerts.MaxValues(ctx, run, expressions)
 			if err != nil {
 				return err
 			}
-			// Values begin at scrape 1. The last scrape in time is left for a run whose scrapes come later.
-			from := run.From(f.at) - 1
-			to := max(from+1, run.From(f.at+d.Within-run.Step)-1)
+			// Values start at scrape 1. The last scrape before the deadline is excluded, to allow
+			// for runs whose scrapes have a later phase.
+			from := run.FirstScrapeFrom(f.startsAt) - 1
+			to := max(from+1, run.FirstScrapeFrom(f.startsAt+d.DetectionDeadline-run.Step)-1)
 			for i := range values {
-				all[i].failures[n] = append(all[i].failures[n], all[i].profileOf(values[i], from, to, rows))
+				all[i].failureProfiles[n] = append(all[i].failureProfiles[n], all[i].severityProfileOf(values[i], from, to, length))
 			}
 		}
 		return nil
 	})
 }
 
-// fit finds the rule of each signal. It is for the failures that it is meant for, and for those that matter and that no
-// rule before it detects.
-func (d *Drill) fit(all []*fitting) {
-	detected := map[sighting]bool{}
+// fitRules fits a rule to each signal. A rule targets the failures intended for it, and the
+// significant failures that have no intended rule and that no earlier rule detects.
+func (d *Drill) fitRules(all []*fittedRule) {
+	detected := map[failureRun]bool{}
 	for _, x := range all {
-		var targets []sighting
+		var targets []failureRun
 		for n, f := range d.failures {
 			for run := range f.runs {
-				if s := (sighting{n, run}); f.meant == x.name || f.matters() && f.meant == "" && !detected[s] {
+				if s := (failureRun{n, run}); f.intendedRule == x.name || f.isSignificant() && f.intendedRule == "" && !detected[s] {
 					targets = append(targets, s)
 				}
 			}
 		}
-		x.choose(targets, int(d.Within/d.base.Scrape.Every())-1)
+		x.chooseForAndThreshold(targets, int(d.DetectionDeadline/d.base.Scrape.EffectiveInterval())-1)
 		for n, f := range d.failures {
 			for run := range f.runs {
-				detected[sighting{n, run}] = detected[sighting{n, run}] || x.row >= 0 && x.failures[n][run][x.row] > x.threshold
+				detected[failureRun{n, run}] = detected[failureRun{n, run}] || x.forScrapes >= 0 && x.failureProfiles[n][run][x.forScrapes] > x.threshold
 			}
 		}
 	}
 }
 
-// Margins of a threshold over the worst of the healthy days that were seen, as others will be worse. Within them it
-// stands halfway, by ratio, to the faintest failure that it detects.
-const leastMargin, mostMargin = 1.5, 6
+// minMargin and maxMargin bound the ratio of a threshold to the worst simulated healthy day, since
+// other days will be worse. Within these bounds, the threshold is the geometric mean of the lowest
+// safe threshold and the weakest detected failure.
+const minMargin, maxMargin = 1.5, 6
 
-// quiet is the lowest threshold at which a rule with a for: of so many scrapes is safe from healthy days; +Inf: none is.
-func (x *fitting) quiet(row int) float64 {
+// minSafeThreshold returns the lowest threshold that does not fire on healthy days with a "for"
+// duration of forScrapes, or +Inf if there is none.
+func (x *fittedRule) minSafeThreshold(forScrapes int) float64 {
 	worst := 0.0
-	for _, p := range x.days {
-		worst = max(worst, p[max(row-1, 0)]) // what lasts a little longer on another day is seen by one more scrape
+	for _, p := range x.healthyProfiles {
+		worst = max(worst, p[max(forScrapes-1, 0)]) // on another day, the same spike may last one scrape longer
 	}
 	switch {
-	case x.kind != state:
-		return max(leastMargin*worst, x.least)
-	case worst > 0 || row < x.leastFor:
+	case x.kind != booleanCondition:
+		return max(minMargin*worst, x.minThreshold)
+	case worst > 0 || forScrapes < x.minForScrapes:
 		return math.Inf(1)
 	}
 	return 0
 }
 
-// clearly is how many times above a quiet threshold a failure has to be, so that more says no more.
-const clearly = 4
+// sufficientGap is the ratio of a failure's severity to the safe threshold beyond which a larger
+// gap is no better.
+const sufficientGap = 4
 
-// choose takes, of the rules that are quiet, those that detect most, and of these those that do so clearly, or most so. The
-// middle one leaves room for a longer restart as for a shorter failure. Only where none has a for: below inTime is it a later one.
-func (x *fitting) choose(targets []sighting, inTime int) {
+// chooseForAndThreshold sets the rule's "for" duration and threshold. Among the durations that
+// avoid false alarms, it keeps those that detect the most targets, and of these, those with the
+// widest gap up to sufficientGap. It picks the middle one, which tolerates both longer restarts and
+// shorter failures. A duration of deadlineScrapes or more is used only if no shorter one is safe.
+func (x *fittedRule) chooseForAndThreshold(targets []failureRun, deadlineScrapes int) {
 	var best []int
-	most, clearest := -1, 0.0
-	for row := range x.days[0] {
-		if math.IsInf(x.quiet(row), 1) || row >= max(inTime, 1) && len(best) > 0 {
+	mostDetected, bestGap := -1, 0.0
+	for forScrapes := range x.healthyProfiles[0] {
+		if math.IsInf(x.minSafeThreshold(forScrapes), 1) || forScrapes >= max(deadlineScrapes, 1) && len(best) > 0 {
 			continue
 		}
-		seen, gap := x.detects(targets, row)
-		if gap = min(gap, clearly); seen > most || seen == most && gap > clearest {
-			best, most, clearest = nil, seen, gap
+		detected, gap := x.countDetected(targets, forScrapes)
+		if gap = min(gap, sufficientGap); detected > mostDetected || detected == mostDetected && gap > bestGap {
+			best, mostDetected, bestGap = nil, detected, gap
 		}
-		if seen == most && gap == clearest {
-			best = append(best, row)
+		if detected == mostDetected && gap == bestGap {
+			best = append(best, forScrapes)
 		}
 	}
-	if x.row = -1; len(best) == 0 {
+	if x.forScrapes = -1; len(best) == 0 {
 		return
 	}
-	x.row = best[len(best)/2]
-	if x.kind == state && !slices.ContainsFunc(x.days, func(p profile) bool { return p[0] > 0 }) { // so that nothing is gained by waiting
-		x.row = best[0]
+	x.forScrapes = best[len(best)/2]
+	if x.kind == booleanCondition && !slices.ContainsFunc(x.healthyProfiles, func(p severityProfile) bool { return p[0] > 0 }) { // never true on healthy days, so waiting gains nothing
+		x.forScrapes = best[0]
 	}
-	_, gap := x.detects(targets, x.row)
-	x.threshold = x.quiet(x.row) * min(math.Sqrt(gap), mostMargin/leastMargin)
+	_, gap := x.countDetected(targets, x.forScrapes)
+	x.threshold = x.minSafeThreshold(x.forScrapes) * min(math.Sqrt(gap), maxMargin/minMargin)
 }
 
-// detects is how many targets the lowest quiet threshold does, and how many times above it the faintest of them is.
-func (x *fitting) detects(targets []sighting, row int) (seen int, gap float64) {
-	quiet, gap := x.quiet(row), math.Inf(1)
+// countDetected returns how many targets the lowest safe threshold detects, and the ratio of the
+// weakest detected target to that threshold.
+func (x *fittedRule) countDetected(targets []failureRun, forScrapes int) (detected int, gap float64) {
+	threshold, gap := x.minSafeThreshold(forScrapes), math.Inf(1)
 	for _, t := range targets {
-		if level := x.failures[t.failure][t.run][row]; level > quiet {
-			seen, gap = seen+1, min(gap, level/quiet)
+		if level := x.failureProfiles[t.failure][t.run][forScrapes]; level > threshold {
+			detected, gap = detected+1, min(gap, level/threshold)
 		}
 	}
-	return seen, gap
+	return detected, gap
 }
 
-// limit is a threshold as its rule has it.
-func (x *fitting) limit() float64 {
+// ruleThreshold returns the threshold as it appears in the rule's expression, rounded to two
+// significant digits.
+func (x *fittedRule) ruleThreshold() float64 {
 	if x.kind == tooLow {
-		return result.Round(1/x.threshold, 2)
+		return result.RoundSignificant(1/x.threshold, 2)
 	}
-	return result.Round(x.threshold, 2)
+	return result.RoundSignificant(x.threshold, 2)
 }

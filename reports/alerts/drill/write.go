@@ -16,39 +16,40 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Write returns a rule file that fits the cluster, and how good it is: read again and judged as anybody's would be.
-func (d *Drill) Write(ctx context.Context) (string, *quality.Quality, error) {
-	all, err := d.observe(ctx)
+// GenerateRules returns a rule file fitted to the cluster, and its quality. The file is parsed and
+// evaluated like any user-written rule file.
+func (d *Drill) GenerateRules(ctx context.Context) (string, *quality.Quality, error) {
+	all, err := d.evaluateSignals(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	d.fit(all)
-	text := d.groups(all)
+	d.fitRules(all)
+	text := d.formatRuleGroups(all)
 	rules, problems := alerts.Read([]scenario.RuleFile{{Name: "the written rules", Text: text}})
 	if len(problems) > 0 {
 		return "", nil, problems[0]
 	}
-	q, err := d.Judge(ctx, rules)
+	q, err := d.EvaluateRules(ctx, rules)
 	if err != nil {
 		return "", nil, err
 	}
-	q.Limits = append(q.Limits, d.limits(all, q)...)
-	head := []string{comment("Alert rules for " + q.Scenario + ", with thresholds found by kafkasim. In the simulation " + render.QualityInWords(q))}
-	for _, words := range q.Limits {
-		head = append(head, comment("Limit: "+words+"."))
+	q.Limitations = append(q.Limitations, d.describeLimitations(all, q)...)
+	head := []string{yamlComment("Alert rules for " + q.Scenario + ", with thresholds found by kafkasim. In the simulation " + render.SummarizeAlertQuality(q))}
+	for _, sentence := range q.Limitations {
+		head = append(head, yamlComment("Limit: "+sentence+"."))
 	}
-	for _, words := range q.Skipped {
-		head = append(head, comment("Not simulated: "+words+"."))
+	for _, sentence := range q.Skipped {
+		head = append(head, yamlComment("Not simulated: "+sentence+"."))
 	}
-	head = append(head, comment("A healthy day has "+q.Healthy+". Write the rules again when the load or the cluster changes."))
+	head = append(head, yamlComment("A healthy day has "+q.HealthyDayDescription+". Write the rules again when the load or the cluster changes."))
 	return strings.Join(head, "#\n") + text, q, nil
 }
 
-// comment is a paragraph in lines of YAML.
-func comment(words string) string {
+// yamlComment wraps a paragraph into YAML comment lines.
+func yamlComment(text string) string {
 	const width = 100
 	out, line := "", "#"
-	for word := range strings.FieldsSeq(words) {
+	for word := range strings.FieldsSeq(text) {
 		if len(line)+1+len(word) > width {
 			out, line = out+line+"\n", "#"
 		}
@@ -57,7 +58,7 @@ func comment(words string) string {
 	return out + line + "\n"
 }
 
-// promDuration writes whole seconds as Prometheus does: 1m30s.
+// promDuration formats whole seconds as a Prometheus duration, such as 1m30s.
 func promDuration(t time.Duration) string {
 	switch s := int(t.Seconds()); {
 	case s < 60:
@@ -69,108 +70,112 @@ func promDuration(t time.Duration) string {
 	}
 }
 
-// whose is a signal's subject in words.
-func (s *signal) whose() string {
-	words := []string{"kafka"}
-	for _, l := range s.subject {
-		words = append(words, l.Name, l.Value)
+// ruleGroupName returns the name of a signal's rule group, built from its scope labels.
+func (s *signal) ruleGroupName() string {
+	parts := []string{"kafka"}
+	for _, l := range s.scopeLabels {
+		parts = append(parts, l.Name, l.Value)
 	}
-	return strings.Join(words, " ")
+	return strings.Join(parts, " ")
 }
 
-// groups are the rules, in a group for each cluster, topic and consumer group.
-func (d *Drill) groups(all []*fitting) string {
+// formatRuleGroups formats the rules as YAML, with one rule group per cluster, topic and consumer
+// group.
+func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 	var b strings.Builder
 	b.WriteString("groups:\n")
-	step, group := d.base.Scrape.Every(), ""
+	step, group := d.base.Scrape.EffectiveInterval(), ""
 	for _, x := range all {
-		if x.row < 0 {
+		if x.forScrapes < 0 {
 			continue
 		}
-		if x.whose() != group {
-			group = x.whose()
+		if x.ruleGroupName() != group {
+			group = x.ruleGroupName()
 			fmt.Fprintf(&b, "  - name: %s\n    interval: %s\n    rules:\n", group, promDuration(step))
 		}
 		expr := x.expr
-		if x.kind != state {
-			expr += map[kind]string{tooHigh: " > ", tooLow: " < "}[x.kind] + strconv.FormatFloat(x.limit(), 'f', -1, 64)
+		if x.kind != booleanCondition {
+			expr += map[kind]string{tooHigh: " > ", tooLow: " < "}[x.kind] + strconv.FormatFloat(x.ruleThreshold(), 'f', -1, 64)
 		}
 		fmt.Fprintf(&b, "      - alert: %s\n        expr: |-\n          %s\n", x.name, expr)
-		if x.row > 0 {
-			fmt.Fprintf(&b, "        for: %s\n", promDuration(time.Duration(x.row)*step))
+		if x.forScrapes > 0 {
+			fmt.Fprintf(&b, "        for: %s\n", promDuration(time.Duration(x.forScrapes)*step))
 		}
 		fmt.Fprintf(&b, "        labels:\n          severity: %s\n", x.severity)
-		for _, l := range x.subject {
+		for _, l := range x.scopeLabels {
 			fmt.Fprintf(&b, "          %s: %q\n", l.Name, l.Value)
 		}
-		fmt.Fprintf(&b, "        annotations:\n          summary: %q\n          description: %q\n", x.happened, x.first)
+		fmt.Fprintf(&b, "        annotations:\n          summary: %q\n          description: %q\n", x.summary, x.firstAction)
 	}
 	return b.String()
 }
 
-// limits say where the rules are not both in time and quiet, and why none could be.
-func (d *Drill) limits(all []*fitting, q *quality.Quality) (sentences []string) {
-	within := result.Quantity(d.Within.Seconds(), "s")
+// describeLimitations explains where the generated rules cannot both detect failures in time and
+// avoid false alarms.
+func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sentences []string) {
+	within := result.FormatQuantity(d.DetectionDeadline.Seconds(), "s")
 	for n, f := range d.failures {
-		if f.matters() && !q.Failures[n].Noticed {
-			harm := ""
-			if f.harm() != "" {
-				harm = ", which " + f.harm() + ","
+		if f.isSignificant() && !q.Failures[n].Detected {
+			impact := ""
+			if f.describeImpact() != "" {
+				impact = ", which " + f.describeImpact() + ","
 			}
-			sentences = append(sentences, fmt.Sprintf("%q%s cannot be detected within %s without false alarms: %s", f.name, harm, within, d.price(all, n)))
+			sentences = append(sentences, fmt.Sprintf("%q%s cannot be detected within %s without false alarms: %s", f.name, impact, within, d.describeFalseAlarmCost(all, n)))
 		}
 	}
-	var left, late []string
+	var omitted, late []string
 	for _, x := range all {
-		name := strings.TrimSuffix(x.name+" of"+strings.TrimPrefix(x.whose(), "kafka"), " of")
-		if x.row < 0 {
-			left = append(left, name)
-		} else if x.kind == tooHigh && d.misses(x, q) {
+		name := strings.TrimSuffix(x.name+" of"+strings.TrimPrefix(x.ruleGroupName(), "kafka"), " of")
+		if x.forScrapes < 0 {
+			omitted = append(omitted, name)
+		} else if x.kind == tooHigh && d.missesIntendedFailure(x, q) {
 			late = append(late, name)
 		}
 	}
-	if len(left) > 0 {
-		sentences = append(sentences, "there is no "+strings.Join(left, ", no ")+": it would fire on healthy days whatever its threshold")
+	if len(omitted) > 0 {
+		sentences = append(sentences, "there is no "+strings.Join(omitted, ", no ")+": it would fire on healthy days whatever its threshold")
 	}
 	if len(late) > 0 {
 		sentences = append(sentences, strings.Join(late, ", ")+" may take longer than "+within+": until then the lag of a failure is hardly above that of a healthy day")
 	}
-	if n := q.False(); n > 1 {
+	if n := q.FalseAlarmsPerMonth(); n > 1 {
 		sentences = append(sentences, fmt.Sprintf("%s a month come although none did on the days by which thresholds were found: healthy days differ much; try more --days",
-			result.Counted(int(math.Ceil(n)), "false alarm")))
+			result.Plural(int(math.Ceil(n)), "false alarm")))
 	}
 	return sentences
 }
 
-// misses reports whether a rule does not detect a failure that it is meant for, and that another one does for its own group.
-func (d *Drill) misses(x *fitting, q *quality.Quality) bool {
+// missesIntendedFailure reports whether a rule fails to detect its intended failure although
+// another rule, such as the same rule for another group, detects it.
+func (d *Drill) missesIntendedFailure(x *fittedRule, q *quality.Quality) bool {
 	for n, f := range d.failures {
-		if f.meant == x.name && q.Failures[n].Noticed && slices.ContainsFunc(x.failures[n], func(p profile) bool { return p[0] > 0 && p[x.row] <= x.threshold }) {
+		if f.intendedRule == x.name && q.Failures[n].Detected && slices.ContainsFunc(x.failureProfiles[n], func(p severityProfile) bool { return p[0] > 0 && p[x.forScrapes] <= x.threshold }) {
 			return true
 		}
 	}
 	return false
 }
 
-// price is what the quietest rule would cost that detects a failure in all of its runs.
-func (d *Drill) price(all []*fitting, failure int) string {
-	fewest, words := d.Days+1, "it does not show in any series at every phase of scrapes that are "+result.Quantity(d.base.Scrape.Every().Seconds(), "s")+" apart"
+// describeFalseAlarmCost describes the false alarms of the least noisy rule that would detect a
+// failure in all of its runs.
+func (d *Drill) describeFalseAlarmCost(all []*fittedRule, failure int) string {
+	fewest, sentence := d.HealthyDays+1, "it does not show in any series at every phase of scrapes that are "+result.FormatQuantity(d.base.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
 	for _, x := range all {
-		for row := range x.days[0] {
+		for forScrapes := range x.healthyProfiles[0] {
 			level, noisy := math.Inf(1), 0
-			for _, p := range x.failures[failure] {
-				level = min(level, p[row])
+			for _, p := range x.failureProfiles[failure] {
+				level = min(level, p[forScrapes])
 			}
-			for _, p := range x.days {
-				if leastMargin*p[max(row-1, 0)] >= level {
+			for _, p := range x.healthyProfiles {
+				if minMargin*p[max(forScrapes-1, 0)] >= level {
 					noisy++
 				}
 			}
-			if level > x.least && noisy < fewest {
-				fewest, words = noisy, fmt.Sprintf("it looks like a restart, a deploy or a pause, and a %s that fires for it would fire, or all but fire, on %d of %s",
-					x.name, noisy, result.Counted(d.Days, "healthy day"))
+			if level > x.minThreshold && noisy < fewest {
+				fewest, sentence = noisy, fmt.Sprintf("it looks like a restart, a deploy or a pause, and a %s that fires for it would fire, or all but fire, on %d of %s",
+					x.name, noisy, result.Plural(d.HealthyDays, "healthy day"))
 			}
 		}
 	}
-	return words
+	return sentence
 }

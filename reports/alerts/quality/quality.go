@@ -1,5 +1,6 @@
-// Package quality is how good a set of alert rules is for a cluster: which failure each rule tells of and how soon, how
-// often it fires on healthy days, which failure nobody notices, and which rules say the same.
+// Package quality rates a set of alert rules for a cluster: which failures each rule detects and
+// how soon, how often it fires on healthy days, which failures go undetected, and which rules are
+// redundant.
 package quality
 
 import (
@@ -9,120 +10,125 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A Quality is that of some rules. Its JSON form is what `kafkasim alerts --json` writes; times are in seconds.
+// A Quality is the rating of a set of alert rules. `kafkasim alerts --json` writes it as JSON.
+// Times are in seconds.
 type Quality struct {
-	Scenario string     `json:"scenario"`
-	Within   float64    `json:"within"`          // a failure is to be told
-	Scrape   float64    `json:"scrape_interval"` // by which times are uncertain
-	Days     int        `json:"healthy_days"`
-	Healthy  string     `json:"healthy"` // what happens on them
-	Rules    []Rule     `json:"rules"`
-	Failures []Failure  `json:"failures"`
-	Same     [][]string `json:"same"`    // rules that tell of the same failures at the same time
-	Skipped  []string   `json:"skipped"` // failures that were not simulated, and why
-	Limits   []string   `json:"limits"`  // of written rules: where they cannot be both soon and quiet
+	Scenario              string     `json:"scenario"`
+	DetectionDeadline     float64    `json:"within"`          // time within which a failure must be detected
+	ScrapeInterval        float64    `json:"scrape_interval"` // also the uncertainty of all detection times
+	HealthyDays           int        `json:"healthy_days"`
+	HealthyDayDescription string     `json:"healthy"` // describes the events of a healthy day
+	Rules                 []Rule     `json:"rules"`
+	Failures              []Failure  `json:"failures"`
+	RedundantRules        [][]string `json:"same"`    // groups of rules that detect the same failures at the same time
+	Skipped               []string   `json:"skipped"` // failures that were not simulated, with the reasons
+	Limitations           []string   `json:"limits"`  // where generated rules cannot be both timely and free of false alarms
 }
 
-// A Rule is all rules of one name.
+// A Rule holds the healthy-day results of all alerting rules with one name.
 type Rule struct {
-	Name    string   `json:"rule"`
-	False   float64  `json:"false_a_month"`
-	Always  bool     `json:"always,omitempty"` // it fires for most of a healthy day
-	Unknown []string `json:"unknown,omitempty"`
-	Blind   bool     `json:"blind,omitempty"`
-	Error   string   `json:"error,omitempty"`
+	Name                string   `json:"rule"`
+	FalseAlarmsPerMonth float64  `json:"false_a_month"`
+	AlwaysFires         bool     `json:"always,omitempty"` // fires for more than half of the healthy time
+	UnknownSelectors    []string `json:"unknown,omitempty"`
+	LacksSeries         bool     `json:"blind,omitempty"`
+	Error               string   `json:"error,omitempty"`
 
-	Nearest map[string][]string `json:"nearest,omitempty"` // the most similar series, by selector of Unknown
-	// Trouble is a predicate that names real trouble which the rule reports on days without a failure.
-	Trouble string `json:"trouble,omitempty"`
+	SimilarSeries map[string][]string `json:"nearest,omitempty"` // the most similar existing series for each of UnknownSelectors
+	// ReportedProblem is a phrase describing a real problem that the rule reports on days without a
+	// failure.
+	ReportedProblem string `json:"trouble,omitempty"`
 }
 
-// A Failure is one kind, and what rules made of it.
+// A Failure is one kind of simulated failure and how the rules responded to it.
 type Failure struct {
-	Name    string `json:"failure"`
-	Harm    string `json:"harm"`    // records lost and objectives broken, in words; "": none
-	Matters bool   `json:"matters"` // it does harm, or lasts until somebody acts
-	Runs    int    `json:"runs"`
-	Alerts  []Told `json:"alerts"`  // as Quality.Rules
-	First   Told   `json:"first"`   // the first of them in each run, by the name of the one that is so most often
-	Noticed bool   `json:"noticed"` // in time, in every run
+	Name          string      `json:"failure"`
+	Impact        string      `json:"harm"`    // describes lost records and violated objectives; "" if there are none
+	IsSignificant bool        `json:"matters"` // has an impact or persists until an operator intervenes
+	Runs          int         `json:"runs"`
+	Alerts        []Detection `json:"alerts"`  // in the same order as Quality.Rules
+	First         Detection   `json:"first"`   // earliest alert of each run, named after the most reliable and fastest rule
+	Detected      bool        `json:"noticed"` // detected within the deadline in every run
 }
 
-// Told is when a rule has fired for a failure.
-type Told struct {
-	Rule  string            `json:"rule"`
-	Fired int               `json:"fired"` // runs
-	After result.AlertTimes `json:"after"`
+// A Detection records how often and how soon a rule fired for a failure.
+type Detection struct {
+	Rule       string            `json:"rule"`
+	FiredRuns  int               `json:"fired"` // number of runs in which the rule fired
+	TimeToFire result.AlertTimes `json:"after"`
 }
 
-// Month is how many days one has.
-const Month = 30
+// DaysPerMonth is the length of the month to which false alarm rates refer.
+const DaysPerMonth = 30
 
-// Judge sets the rules by what they did on all healthy days, which took so many seconds.
-func (q *Quality) Judge(healthy []result.Alert, seconds float64) {
-	for _, a := range result.ByName(healthy) {
+// AddHealthyDays fills in q.Rules from the alerts of all healthy days, whose total length is
+// seconds.
+func (q *Quality) AddHealthyDays(healthy []result.Alert, seconds float64) {
+	for _, a := range result.MergeAlertsByName(healthy) {
 		q.Rules = append(q.Rules, Rule{
-			Name: a.Rule, False: float64(a.False) * Month / float64(q.Days), Always: float64(a.FalseTime) > seconds/2, Unknown: a.Unknown, Blind: a.Blind, Error: a.Error,
-			Nearest: a.Nearest, Trouble: a.DescribeTrouble(),
+			Name: a.Rule, FalseAlarmsPerMonth: float64(a.False) * DaysPerMonth / float64(q.HealthyDays), AlwaysFires: float64(a.FalseTime) > seconds/2, UnknownSelectors: a.Unknown, LacksSeries: a.Blind, Error: a.Error,
+			SimilarSeries: a.Nearest, ReportedProblem: a.DescribeTrouble(),
 		})
 	}
 }
 
-// Add adds a failure with the alerts that it has set off.
-func (q *Quality) Add(f Failure, alerts []result.Alert) {
-	named, place := result.ByName(alerts), map[string]int{}
+// AddFailure adds a failure and the alerts that it triggered.
+func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
+	named, indexByName := result.MergeAlertsByName(alerts), map[string]int{}
 	for i := range named {
-		place[named[i].Rule] = i
+		indexByName[named[i].Rule] = i
 	}
 	first := slices.Repeat([]float64{math.NaN()}, f.Runs)
-	best := Told{}
+	best := Detection{}
 	for i := range q.Rules {
 		r := &q.Rules[i]
-		told := Told{Rule: r.Name, After: result.AlertTimesOf(nil)}
-		if at, ok := place[r.Name]; ok && !r.Blind {
-			told.Fired, told.After = named[at].Caught(), named[at].After
-			result.Earliest(first, named[at].Times)
+		detection := Detection{Rule: r.Name, TimeToFire: result.SummarizeAlertTimes(nil)}
+		if at, ok := indexByName[r.Name]; ok && !r.LacksSeries {
+			detection.FiredRuns, detection.TimeToFire = named[at].DetectedRuns(), named[at].After
+			result.KeepEarliest(first, named[at].Times)
 		}
-		if told.Fired > best.Fired || told.Fired == best.Fired && told.After.P50 < best.After.P50 {
-			best = told
+		if detection.FiredRuns > best.FiredRuns || detection.FiredRuns == best.FiredRuns && detection.TimeToFire.P50 < best.TimeToFire.P50 {
+			best = detection
 		}
-		f.Alerts = append(f.Alerts, told)
+		f.Alerts = append(f.Alerts, detection)
 	}
-	f.First = Told{best.Rule, len(result.Observed(first)), result.AlertTimesOf(first)}
-	f.Noticed = f.First.Fired == f.Runs && float64(f.First.After.Max) <= q.Within
+	f.First = Detection{best.Rule, len(result.DropNaN(first)), result.SummarizeAlertTimes(first)}
+	f.Detected = f.First.FiredRuns == f.Runs && float64(f.First.TimeToFire.Max) <= q.DetectionDeadline
 	q.Failures = append(q.Failures, f)
 }
 
-// Compare finds the rules that say the same, once all failures are there.
-func (q *Quality) Compare() {
-	q.Same = [][]string{}
+// FindRedundantRules groups the rules that fire for the same failures at the same time. Call it
+// after adding all failures.
+func (q *Quality) FindRedundantRules() {
+	q.RedundantRules = [][]string{}
 	taken := make([]bool, len(q.Rules))
 	for i := range q.Rules {
-		alike := []string{q.Rules[i].Name}
-		for k := i + 1; k < len(q.Rules) && !taken[i] && q.Tells(i); k++ {
+		redundant := []string{q.Rules[i].Name}
+		for k := i + 1; k < len(q.Rules) && !taken[i] && q.DetectsAnyFailure(i); k++ {
 			if !taken[k] && !slices.ContainsFunc(q.Failures, func(f Failure) bool {
 				a, b := &f.Alerts[i], &f.Alerts[k]
-				return a.Fired != b.Fired || math.Abs(float64(a.After.P50-b.After.P50)) > q.Scrape
+				return a.FiredRuns != b.FiredRuns || math.Abs(float64(a.TimeToFire.P50-b.TimeToFire.P50)) > q.ScrapeInterval
 			}) {
-				alike, taken[k] = append(alike, q.Rules[k].Name), true
+				redundant, taken[k] = append(redundant, q.Rules[k].Name), true
 			}
 		}
-		if len(alike) > 1 {
-			q.Same = append(q.Same, alike)
+		if len(redundant) > 1 {
+			q.RedundantRules = append(q.RedundantRules, redundant)
 		}
 	}
 }
 
-// Tells reports whether a rule fires for any failure.
-func (q *Quality) Tells(rule int) bool {
-	return slices.ContainsFunc(q.Failures, func(f Failure) bool { return f.Alerts[rule].Fired > 0 })
+// DetectsAnyFailure reports whether the rule with the given index fires for any failure.
+func (q *Quality) DetectsAnyFailure(rule int) bool {
+	return slices.ContainsFunc(q.Failures, func(f Failure) bool { return f.Alerts[rule].FiredRuns > 0 })
 }
 
-// False is how many false alarms the rules bring in a month together.
-func (q *Quality) False() (n float64) {
+// FalseAlarmsPerMonth returns the total false alarm rate of all rules that have the series they
+// need.
+func (q *Quality) FalseAlarmsPerMonth() (n float64) {
 	for i := range q.Rules {
-		if !q.Rules[i].Blind {
-			n += q.Rules[i].False
+		if !q.Rules[i].LacksSeries {
+			n += q.Rules[i].FalseAlarmsPerMonth
 		}
 	}
 	return n

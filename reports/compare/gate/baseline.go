@@ -15,33 +15,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Format is the number of the baseline's format (CONTRIBUTING.md).
-const Format = 1
+// FormatVersion is the version of the baseline file format (CONTRIBUTING.md).
+const FormatVersion = 1
 
-// A Baseline is what was true when it was written: for each scenario the file as it was, with
-// the settings that it read, and for people who read a diff what follows from them.
+// A Baseline is a snapshot of scenarios against which later changes are checked. It stores each
+// scenario's text and the settings files that it reads, plus its guarantees and figures for people
+// who review the diff.
 type Baseline struct {
-	Format    int     `yaml:"baseline"`
-	Scenarios []Entry `yaml:"scenarios"`
-	Complete  bool    `yaml:"complete"` // the last line: a file that was cut has none
+	FormatVersion int     `yaml:"baseline"`
+	Scenarios     []Entry `yaml:"scenarios"`
+	Complete      bool    `yaml:"complete"` // written last, so a truncated file lacks it
 }
 
-// An Entry is one scenario of a baseline.
+// An Entry is one scenario stored in a baseline.
 type Entry struct {
 	Name       string            `yaml:"scenario"`
-	Source     string            `yaml:"source"` // the file that it was
+	Source     string            `yaml:"source"` // path of the scenario file
 	Guarantees []string          `yaml:"guarantees"`
 	Figures    map[string]string `yaml:"figures"`
-	Changes    []string          `yaml:"set"` // PATH=VALUE of --set
+	Overrides  []string          `yaml:"set"` // --set overrides, as PATH=VALUE
 	Text       string            `yaml:"text"`
-	Files      []scenario.File   `yaml:"files"` // that it reads, such as its settings
+	Files      []scenario.File   `yaml:"files"` // files that the scenario reads, such as Kafka settings
 }
 
-// EntryOf is what a baseline keeps of a scenario that was read from source.
-func EntryOf(source string, spec *scenario.Spec, guarantees []string, figures []Figure) Entry {
+// NewEntry returns the baseline entry for a scenario that was read from source.
+func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures []Figure) Entry {
 	e := Entry{Name: spec.Name, Source: source, Guarantees: guarantees, Text: spec.Text, Files: spec.Files, Figures: map[string]string{}}
 	for _, o := range spec.Overrides {
-		e.Changes = append(e.Changes, o.String())
+		e.Overrides = append(e.Overrides, o.String())
 	}
 	for _, f := range figures {
 		e.Figures[f.Name] = f.Value
@@ -49,7 +50,7 @@ func EntryOf(source string, spec *scenario.Spec, guarantees []string, figures []
 	return e
 }
 
-// Find finds a scenario by its name; nil where the baseline does not have it.
+// Find returns the entry of the named scenario, or nil if the baseline has none.
 func (b *Baseline) Find(name string) *Entry {
 	if b == nil {
 		return nil
@@ -61,8 +62,9 @@ func (b *Baseline) Find(name string) *Entry {
 	return &b.Scenarios[i]
 }
 
-// With is the baseline with an entry in place of the one of its name.
-func (b *Baseline) With(e Entry) *Baseline {
+// WithEntry returns a copy of the baseline in which e replaces the entry with the same name, or is
+// appended if there is none.
+func (b *Baseline) WithEntry(e Entry) *Baseline {
 	out := &Baseline{}
 	if b != nil {
 		out.Scenarios = slices.Clone(b.Scenarios)
@@ -75,10 +77,10 @@ func (b *Baseline) With(e Entry) *Baseline {
 	return out
 }
 
-// Read reads a baseline. Its errors say what to do.
+// Read parses a baseline file. Its errors explain how to repair the file.
 func Read(source []byte) (*Baseline, error) {
 	source = bytes.TrimPrefix(source, []byte("\xef\xbb\xbf"))
-	if line := conflict(source); line > 0 {
+	if line := findConflictMarker(source); line > 0 {
 		return nil, fmt.Errorf("line %d is a conflict marker of a merge; keep one side, or delete the file and write it again with --update-baseline", line)
 	}
 	if len(bytes.TrimSpace(source)) == 0 {
@@ -89,8 +91,8 @@ func Read(source []byte) (*Baseline, error) {
 	switch {
 	case !hasKey(source, "baseline:"):
 		return nil, errors.New("this is no baseline; write one with --update-baseline under another name")
-	case err == nil && b.Format != Format || b.Format > Format:
-		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim", b.Format, Format)
+	case err == nil && b.FormatVersion != FormatVersion || b.FormatVersion > FormatVersion:
+		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim", b.FormatVersion, FormatVersion)
 	case err != nil && !hasKey(source, "complete:"), err == nil && !b.Complete:
 		return nil, errors.New("the end of the file is missing; take it from version control, or delete it and write it again with --update-baseline")
 	case err != nil:
@@ -105,8 +107,9 @@ func Read(source []byte) (*Baseline, error) {
 	return &b, nil
 }
 
-// conflict is the first line that git left for a person to resolve; 0 without.
-func conflict(source []byte) int {
+// findConflictMarker returns the line number of the first Git merge conflict marker, or 0 if there
+// is none.
+func findConflictMarker(source []byte) int {
 	for i, line := range bytes.Split(source, []byte("\n")) {
 		if bytes.HasPrefix(line, []byte("<<<<<<< ")) || bytes.HasPrefix(line, []byte(">>>>>>> ")) || string(bytes.TrimRight(line, "\r")) == "=======" {
 			return i + 1
@@ -115,20 +118,21 @@ func conflict(source []byte) int {
 	return 0
 }
 
-// hasKey reports whether a line begins with a key.
+// hasKey reports whether any line of source begins with key.
 func hasKey(source []byte, key string) bool {
 	return bytes.HasPrefix(source, []byte(key)) || bytes.Contains(source, []byte("\n"+key))
 }
 
-// head is what the file says to people.
-const head = `# What held when this was committed, written by ` + "`kafkasim check --update-baseline`" + `.
+// fileHeader is the explanatory comment at the top of a baseline file.
+const fileHeader = `# What held when this was committed, written by ` + "`kafkasim check --update-baseline`" + `.
 # Guarantees and figures are for people who read the diff; ` + "`kafkasim check`" + ` works them out again.
 `
 
-// Write writes the baseline, by the names of its scenarios: equal ones give equal bytes.
+// Write writes the baseline as YAML, sorted by scenario name. Equal baselines produce identical
+// bytes.
 func (b *Baseline) Write(w io.Writer) error {
 	var out strings.Builder
-	fmt.Fprintf(&out, "%sbaseline: %d\nscenarios:\n", head, Format)
+	fmt.Fprintf(&out, "%sbaseline: %d\nscenarios:\n", fileHeader, FormatVersion)
 	entries := slices.Clone(b.Scenarios)
 	slices.SortStableFunc(entries, func(x, y Entry) int { return strings.Compare(x.Name, y.Name) })
 	for i := range entries {
@@ -142,39 +146,40 @@ func (b *Baseline) Write(w io.Writer) error {
 }
 
 func (e *Entry) write(out *strings.Builder) {
-	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoted(e.Name), quoted(e.Source))
-	list(out, "guarantees", e.Guarantees)
+	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoteYAML(e.Name), quoteYAML(e.Source))
+	writeYAMLList(out, "guarantees", e.Guarantees)
 	if len(e.Figures) > 0 {
 		out.WriteString("  figures:\n")
-		for _, f := range mainFigures() {
-			if value, there := e.Figures[f.title()]; there {
-				fmt.Fprintf(out, "    %s: %s\n", f.title(), quoted(value))
+		for _, f := range keyFigureSpecs() {
+			if value, ok := e.Figures[f.title()]; ok {
+				fmt.Fprintf(out, "    %s: %s\n", f.title(), quoteYAML(value))
 			}
 		}
 	}
-	list(out, "set", e.Changes)
-	fmt.Fprintf(out, "  text: %s\n", block(e.Text, "    "))
+	writeYAMLList(out, "set", e.Overrides)
+	fmt.Fprintf(out, "  text: %s\n", formatBlockScalar(e.Text, "    "))
 	if len(e.Files) > 0 {
 		out.WriteString("  files:\n")
 		for _, f := range e.Files {
-			fmt.Fprintf(out, "  - name: %s\n    text: %s\n", quoted(f.Name), block(f.Text, "      "))
+			fmt.Fprintf(out, "  - name: %s\n    text: %s\n", quoteYAML(f.Name), formatBlockScalar(f.Text, "      "))
 		}
 	}
 }
 
-func list(out *strings.Builder, key string, values []string) {
+func writeYAMLList(out *strings.Builder, key string, values []string) {
 	if len(values) == 0 {
 		return
 	}
 	fmt.Fprintf(out, "  %s:\n", key)
 	for _, v := range values {
-		fmt.Fprintf(out, "  - %s\n", quoted(v))
+		fmt.Fprintf(out, "  - %s\n", quoteYAML(v))
 	}
 }
 
-// quoted is text as YAML that means it whatever is in it: JSON, but for ordinary words.
-func quoted(text string) string {
-	if plainWords(text) {
+// quoteYAML formats any text as a YAML scalar. Simple words stay unquoted, and everything else is
+// written as a JSON string.
+func quoteYAML(text string) string {
+	if isPlainScalar(text) {
 		return text
 	}
 	var out bytes.Buffer
@@ -186,9 +191,9 @@ func quoted(text string) string {
 	return strings.TrimSuffix(out.String(), "\n")
 }
 
-// plainWords reports whether text needs no quotes: it begins with a letter, has nothing in it
-// that YAML gives a meaning, and is no word that YAML takes for something else than text.
-func plainWords(text string) bool {
+// isPlainScalar reports whether text can be written in YAML without quotes: it begins with a
+// letter, contains no special characters, and is not a keyword such as "yes" or "null".
+func isPlainScalar(text string) bool {
 	for i, r := range text {
 		switch {
 		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z':
@@ -204,14 +209,15 @@ func plainWords(text string) bool {
 	return true
 }
 
-// block is a text of lines as they are, indented; quoted where YAML could not hold it so.
-func block(text, indent string) string {
+// formatBlockScalar formats text as an indented YAML literal block. It falls back to a quoted
+// string if a block would not preserve the text exactly.
+func formatBlockScalar(text, indent string) string {
 	if text == "" {
 		return `""`
 	}
-	body, ended := strings.CutSuffix(text, "\n")
+	body, endsWithNewline := strings.CutSuffix(text, "\n")
 	style := "|"
-	if !ended {
+	if !endsWithNewline {
 		style = "|-"
 	}
 	lines := strings.Split(body, "\n")
@@ -222,9 +228,9 @@ func block(text, indent string) string {
 	}
 	out := style + "\n" + strings.Join(lines, "\n")
 	printable := !strings.ContainsFunc(body, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) })
-	var back struct{ Text string }
-	if !printable || yaml.Unmarshal([]byte("text: "+out+"\nnext: 1\n"), &back) != nil || back.Text != text {
-		return quoted(text)
+	var parsed struct{ Text string }
+	if !printable || yaml.Unmarshal([]byte("text: "+out+"\nnext: 1\n"), &parsed) != nil || parsed.Text != text {
+		return quoteYAML(text)
 	}
 	return out
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func example() *Baseline {
+func exampleBaseline() *Baseline {
 	return &Baseline{Scenarios: []Entry{
 		{
 			Name: "payments", Source: "kafka/payments.yaml", Guarantees: []string{"app → events: 2 copies when a record is acknowledged"},
-			Figures: map[string]string{"records.lost.acked": "12.3", "produce.stall": "8.7 s"}, Changes: []string{"seed=7"},
+			Figures: map[string]string{"records.lost.acked": "12.3", "produce.stall": "8.7 s"}, Overrides: []string{"seed=7"},
 			Text:  "scenario: payments\n\n# a comment with ünicode → and a \"quote\"\nduration: 1 min\n",
 			Files: []scenario.File{{Name: "server.properties", Text: "min.insync.replicas=2\n"}},
 		},
@@ -21,7 +21,7 @@ func example() *Baseline {
 	}}
 }
 
-func written(tb testing.TB, b *Baseline) string {
+func writeToString(tb testing.TB, b *Baseline) string {
 	tb.Helper()
 	var out bytes.Buffer
 	if err := b.Write(&out); err != nil {
@@ -30,21 +30,21 @@ func written(tb testing.TB, b *Baseline) string {
 	return out.String()
 }
 
-func TestABaselineComesBackAsItWas(t *testing.T) {
+func TestBaselineRoundTrip(t *testing.T) {
 	t.Parallel()
-	want := example()
-	text := written(t, want)
+	want := exampleBaseline()
+	text := writeToString(t, want)
 	got, err := Read([]byte(text))
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
 	for _, e := range want.Scenarios {
 		if found := got.Find(e.Name); found == nil || found.Text != e.Text || !reflect.DeepEqual(found.Files, e.Files) ||
-			!reflect.DeepEqual(found.Guarantees, e.Guarantees) || !reflect.DeepEqual(found.Changes, e.Changes) || len(found.Figures) != len(e.Figures) {
+			!reflect.DeepEqual(found.Guarantees, e.Guarantees) || !reflect.DeepEqual(found.Overrides, e.Overrides) || len(found.Figures) != len(e.Figures) {
 			t.Errorf("%s came back as %+v\n%s", e.Name, found, text)
 		}
 	}
-	if again := written(t, got); again != text {
+	if again := writeToString(t, got); again != text {
 		t.Errorf("written again it is\n%s\nand was\n%s", again, text)
 	}
 	if !strings.Contains(text, "\n    duration: 1 min\n") {
@@ -52,10 +52,10 @@ func TestABaselineComesBackAsItWas(t *testing.T) {
 	}
 }
 
-func TestADamagedBaselineSaysWhatToDo(t *testing.T) {
+func TestCorruptBaselineErrorsExplainTheFix(t *testing.T) {
 	t.Parallel()
-	whole := written(t, example())
-	for _, c := range []struct{ name, text, words string }{
+	whole := writeToString(t, exampleBaseline())
+	for _, c := range []struct{ name, text, wantError string }{
 		{"cut in the middle", whole[:len(whole)/2], "the end of the file is missing"},
 		{"cut before the last line", strings.TrimSuffix(whole, "complete: true\n"), "the end of the file is missing"},
 		{"a merge", strings.Replace(whole, "  source:", "<<<<<<< HEAD\n  source:", 1), "conflict marker"},
@@ -66,8 +66,8 @@ func TestADamagedBaselineSaysWhatToDo(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			if _, err := Read([]byte(c.text)); err == nil || !strings.Contains(err.Error(), c.words) {
-				t.Errorf("error %v, want %q", err, c.words)
+			if _, err := Read([]byte(c.text)); err == nil || !strings.Contains(err.Error(), c.wantError) {
+				t.Errorf("error %v, want %q", err, c.wantError)
 			}
 		})
 	}
@@ -82,7 +82,7 @@ func FuzzBaselineText(f *testing.F) {
 			t.Skip()
 		}
 		b := &Baseline{Scenarios: []Entry{{Name: "x" + text, Source: text, Text: text, Files: []scenario.File{{Name: text, Text: text}}, Guarantees: []string{text}}}}
-		out := written(t, b)
+		out := writeToString(t, b)
 		got, err := Read([]byte(out))
 		if err != nil {
 			t.Fatalf("%q: %v\n%s", text, err, out)

@@ -11,47 +11,49 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Scope selects the figures that are comparable between two versions of a scenario.
+// Scope selects which figures can be compared between two versions of a scenario.
 type Scope uint8
 
-// The scopes.
+// The scopes of a comparison with the baseline.
 const (
-	Totals    Scope = iota
-	PerTopic        // topics have moved between scenarios, so the totals cover different topics
-	NoFigures       // another scenario succeeds the stored one; this one only shares its topics
+	ScopeTotals   Scope = iota
+	ScopePerTopic       // topics moved between scenarios, so the totals are not comparable
+	ScopeNone           // the scenario shares topics with the stored one, but is not its successor
 )
 
-// A Change describes how a scenario differs from the baseline, as far as no simulation is needed.
+// A Change describes the differences between a scenario and the baseline that can be found without
+// simulation.
 type Change struct {
-	Stored             // the closest counterpart
-	Origins   []string // the names of all stored scenarios that it has topics of
-	Scope     Scope
-	Lost, Won []string // guarantees and objectives that are weaker, and guarantees that are stronger
-	Untested  []string // faults that the objectives are no longer tested against
-	Notes     []string // what was renamed, split, added or removed
-	names     renames
+	StoredScenario                  // the closest matching scenario in the baseline
+	OriginScenarios        []string // names of the stored scenarios that this one's topics come from
+	Scope                  Scope
+	Weakened, Strengthened []string // weakened guarantees and objectives; strengthened guarantees
+	UntestedFaults         []string // faults that the objectives are no longer tested against
+	Notes                  []string // what was renamed, split, added or removed
+	renames                renameTable
 }
 
-// changeOf describes a current scenario. It returns nil for a new one.
-func changeOf(to *node) *Change {
+// changeOf describes how a current scenario differs from the stored scenarios linked to it. It
+// returns nil for a new scenario.
+func changeOf(to *scenarioNode) *Change {
 	if len(to.links) == 0 {
 		return nil
 	}
 	first := to.links[0]
-	c := &Change{Stored: Stored{first.from.entry, first.from.spec}, Scope: scopeOf(first), names: first.names}
+	c := &Change{StoredScenario: StoredScenario{first.from.entry, first.from.spec}, Scope: scopeOf(first), renames: first.renames}
 	for _, l := range to.links {
-		c.Origins = append(c.Origins, l.from.entry.Name)
-		c.Lost, c.Won = append(c.Lost, describe(l.diff.Weaker)...), append(c.Won, describe(l.diff.Stronger)...)
+		c.OriginScenarios = append(c.OriginScenarios, l.from.entry.Name)
+		c.Weakened, c.Strengthened = append(c.Weakened, describeGuaranteeChanges(l.diff.Weaker)...), append(c.Strengthened, describeGuaranteeChanges(l.diff.Stronger)...)
 		switch origin := fmt.Sprintf("scenario %s (%s)", l.from.entry.Name, l.from.source); {
-		case l != first || !to.primary:
+		case l != first || !to.hasPrimaryLink:
 			var moved []string
 			for _, t := range l.topics {
 				moved = append(moved, to.setup.TopicName(t.After))
 			}
-			c.Notes = append(c.Notes, "topics compared with "+origin+": "+abbreviate(moved))
+			c.Notes = append(c.Notes, "topics compared with "+origin+": "+abbreviateNames(moved))
 		case l.from.entry.Name != to.spec.Name:
 			c.Notes = append(c.Notes, "renamed: compared with "+origin)
-		case path.Base(l.from.source) != path.Base(to.source): // the folder depends on where check is run
+		case path.Base(l.from.source) != path.Base(to.source): // ignore the directory, which depends on where check is run
 			c.Notes = append(c.Notes, "file renamed: compared with "+origin)
 		}
 		c.noteRenames(l)
@@ -59,89 +61,90 @@ func changeOf(to *node) *Change {
 	for _, kind := range entityKinds() {
 		var known []string
 		for _, l := range to.links {
-			for _, r := range l.names[kind].pairs {
-				known = append(known, r.is)
+			for _, r := range l.renames[kind].pairs {
+				known = append(known, r.newName)
 			}
 		}
-		c.note("added", kind, without(namesOf(to.spec, kind), known))
+		c.addNote("added", kind, namesExcept(namesOf(to.spec, kind), known))
 	}
 	return c
 }
 
-func scopeOf(l *link) Scope {
+func scopeOf(l *scenarioLink) Scope {
 	switch {
-	case len(l.from.links) == 1 && len(l.to.links) == 1 && l.to.primary:
-		return Totals
-	case l.to.primary || !l.from.primary:
-		return PerTopic
+	case len(l.from.links) == 1 && len(l.to.links) == 1 && l.to.hasPrimaryLink:
+		return ScopeTotals
+	case l.to.hasPrimaryLink || !l.from.hasPrimaryLink:
+		return ScopePerTopic
 	}
 	moved := l.from.topicsNotKept(false)
 	if slices.ContainsFunc(l.topics, func(t guarantee.Pair) bool { return slices.Contains(moved, t.Before) }) {
-		return PerTopic
+		return ScopePerTopic
 	}
-	return NoFigures
+	return ScopeNone
 }
 
-// entityKinds are the kinds of named things that guarantees are about.
+// entityKinds returns the kinds of named entities to which guarantees apply.
 func entityKinds() []string { return []string{"topic", "producer", "group"} }
 
-func (c *Change) note(verb, kind string, names []string) {
+func (c *Change) addNote(verb, kind string, names []string) {
 	if len(names) > 1 {
 		kind += "s"
 	}
 	if len(names) > 0 {
-		c.Notes = append(c.Notes, fmt.Sprintf("%s %s: %s", kind, verb, abbreviate(names)))
+		c.Notes = append(c.Notes, fmt.Sprintf("%s %s: %s", kind, verb, abbreviateNames(names)))
 	}
 }
 
-// noteRenames lists the topics, producers and groups that were renamed, split or merged.
-func (c *Change) noteRenames(l *link) {
+// noteRenames adds notes about the topics, producers and groups that were renamed, split or merged.
+func (c *Change) noteRenames(l *scenarioLink) {
 	for _, kind := range entityKinds() {
 		var renamed, split, merged []string
-		names := l.names[kind]
+		names := l.renames[kind]
 		for _, r := range names.pairs {
-			switch successors, origins := names.successors[r.was], names.origins[r.is]; {
+			switch successors, origins := names.successors[r.oldName], names.origins[r.newName]; {
 			case len(successors) > 1:
-				if r.is == successors[0] {
-					split = append(split, r.was+" into "+strings.Join(successors[:min(len(successors), mostListed)], " + "))
+				if r.newName == successors[0] {
+					split = append(split, r.oldName+" into "+strings.Join(successors[:min(len(successors), maxListedNames)], " + "))
 				}
 			case len(origins) > 1:
-				if r.was != r.is {
-					merged = append(merged, r.was+" into "+r.is)
+				if r.oldName != r.newName {
+					merged = append(merged, r.oldName+" into "+r.newName)
 				}
-			case r.was != r.is:
-				renamed = append(renamed, r.was+" to "+r.is)
+			case r.oldName != r.newName:
+				renamed = append(renamed, r.oldName+" to "+r.newName)
 			}
 		}
-		c.note("renamed", kind, renamed)
-		c.note("split", kind, split)
-		c.note("merged", kind, merged)
+		c.addNote("renamed", kind, renamed)
+		c.addNote("split", kind, split)
+		c.addNote("merged", kind, merged)
 	}
 }
 
-// noteRemovals lists what a stored scenario had and none of its successors has.
-func noteRemovals(from *node) {
+// noteRemovals adds notes about the topics, producers, groups and faults of a stored scenario that
+// none of its successors has.
+func noteRemovals(from *scenarioNode) {
 	c := from.links[0].to.change
 	for _, kind := range entityKinds() {
 		var kept []string
 		for _, l := range from.links {
-			for _, r := range l.names[kind].pairs {
-				kept = append(kept, r.was)
+			for _, r := range l.renames[kind].pairs {
+				kept = append(kept, r.oldName)
 			}
 		}
-		c.note("removed", kind, without(namesOf(from.spec, kind), kept))
+		c.addNote("removed", kind, namesExcept(namesOf(from.spec, kind), kept))
 	}
 	faults := 0
 	for _, l := range from.links {
 		faults += len(l.to.spec.Faults)
 	}
 	if n := len(from.spec.Faults) - faults; n > 0 {
-		c.Notes = append(c.Notes, result.Counted(n, "fault")+" removed, so the objectives are tested against fewer failures")
+		c.Notes = append(c.Notes, result.Plural(n, "fault")+" removed, so the objectives are tested against fewer failures")
 	}
 }
 
-// without returns the names that are not in others.
-func without(names, others []string) []string {
+// namesExcept returns the names that are not in others.
+func namesExcept(names, others []string) []string {
 	excluded := make(map[string]bool, len(others))
 	for _, name := range others {
 		excluded[name] = true
@@ -149,30 +152,31 @@ func without(names, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return excluded[name] })
 }
 
-// mostListed is the number of names that a finding lists before it counts the rest.
-const mostListed = 5
+// maxListedNames is the number of names that a finding lists before it abbreviates the rest as "and
+// N more".
+const maxListedNames = 5
 
-func abbreviate(names []string) string {
-	if len(names) <= mostListed {
+func abbreviateNames(names []string) string {
+	if len(names) <= maxListedNames {
 		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %s more", strings.Join(names[:mostListed], ", "), result.Number(float64(len(names)-mostListed)))
+	return fmt.Sprintf("%s and %s more", strings.Join(names[:maxListedNames], ", "), result.FormatNumber(float64(len(names)-maxListedNames)))
 }
 
-func describe(changes []guarantee.Change) []string {
+func describeGuaranteeChanges(changes []guarantee.Change) []string {
 	var lines []string
 	for _, c := range changes {
-		lines = append(lines, abbreviate(c.Subjects)+": "+c.Words)
+		lines = append(lines, abbreviateNames(c.Subjects)+": "+c.Description)
 	}
 	return lines
 }
 
-// Deleted returns the failing case for a deleted scenario, whose objectives are removed with it. It
-// reports false if the scenario had no objectives.
-func Deleted(s Stored) (Case, bool) {
-	c := Case{Name: s.Entry.Name, Source: s.Entry.Source}
+// ReportDeleted returns a failing report for a deleted scenario, because its objectives were
+// removed with it. The second result is false if the scenario had no objectives.
+func ReportDeleted(s StoredScenario) (ScenarioReport, bool) {
+	c := ScenarioReport{Name: s.Entry.Name, Source: s.Entry.Source}
 	for i := range s.Spec.Objectives {
-		c.Findings = append(c.Findings, Finding{Weight: Fails, Words: "objective removed with its scenario: " + s.Spec.Objectives[i].Expression})
+		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "objective removed with its scenario: " + s.Spec.Objectives[i].Expression})
 	}
 	return c, len(c.Findings) > 0
 }
@@ -180,7 +184,7 @@ func Deleted(s Stored) (Case, bool) {
 // GuaranteeLines returns a scenario's guarantees as a baseline lists them for reviewers.
 func GuaranteeLines(spec *scenario.Spec) []string {
 	var lines []string
-	for _, g := range append(guarantee.Of(spec), guarantee.Retention(spec)...) {
+	for _, g := range append(guarantee.ForScenario(spec), guarantee.DescribeRetention(spec)...) {
 		lines = append(lines, strings.Join(g.Subjects, ", ")+": "+g.Words)
 	}
 	return lines

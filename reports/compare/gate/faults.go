@@ -10,23 +10,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// exposure counts the faults of one kind that a scenario's objectives are tested against. A trace
-// counts once for each of its failures.
-type exposure struct {
-	random    bool          // a random process causes faults throughout the run
-	scheduled int           // faults that begin at a fixed time before the end of the run
-	last      time.Duration // when the last scheduled fault begins
-	// The scheduled faults that begin during the warm-up, and those that also end during it.
+// faultExposure counts the faults of one kind that a scenario's objectives are tested against. Each
+// failure in a failure trace counts as one fault.
+type faultExposure struct {
+	hasRandom      bool          // a random process causes faults throughout the run
+	scheduledCount int           // faults that begin at a fixed time before the end of the run
+	lastStart      time.Duration // start time of the last scheduled fault
+	// beginInWarmup counts the scheduled faults that begin during the warm-up, and endInWarmup
+	// those that also end during it.
 	beginInWarmup, endInWarmup int
 }
 
-func exposureOf(spec *scenario.Spec, kind scenario.FaultKind) exposure {
-	var e exposure
+func faultExposureOf(spec *scenario.Spec, kind scenario.FaultKind) faultExposure {
+	var e faultExposure
 	add := func(at, length time.Duration) {
 		if at >= spec.Duration {
 			return
 		}
-		e.scheduled, e.last = e.scheduled+1, max(e.last, at)
+		e.scheduledCount, e.lastStart = e.scheduledCount+1, max(e.lastStart, at)
 		if at < spec.Warmup {
 			e.beginInWarmup++
 			if length <= spec.Warmup-at {
@@ -40,67 +41,67 @@ func exposureOf(spec *scenario.Spec, kind scenario.FaultKind) exposure {
 		case f.Process == nil:
 			add(f.At, f.Duration)
 		case len(f.Process.Failures) == 0:
-			e.random = true
+			e.hasRandom = true
 		default:
 			for _, failure := range f.Process.Failures {
-				add(failure.At, 0) // its length may be random, so only its start counts
+				add(failure.At, 0) // the failure's duration may be random, so only its start counts
 			}
 		}
 	}
 	return e
 }
 
-func (e exposure) occurs() bool { return e.random || e.scheduled > 0 }
+func (e faultExposure) hasFaults() bool { return e.hasRandom || e.scheduledCount > 0 }
 
 // compareFaults reports the faults that a stored scenario's objectives are no longer tested against.
-func compareFaults(from *node) {
+func compareFaults(from *scenarioNode) {
 	if len(from.spec.Objectives) == 0 {
 		return
 	}
-	for _, kind := range scenario.Kinds() {
-		was := exposureOf(from.spec, kind)
-		if !was.occurs() {
+	for _, kind := range scenario.AllFaultKinds() {
+		was := faultExposureOf(from.spec, kind)
+		if !was.hasFaults() {
 			continue
 		}
 		kept := false
 		for _, l := range from.links {
-			is := exposureOf(l.to.spec, kind)
-			if !is.occurs() {
+			is := faultExposureOf(l.to.spec, kind)
+			if !is.hasFaults() {
 				continue
 			}
 			kept = true
 			if text := describeHiddenFault(l, kind, was, is); text != "" {
-				l.to.change.Untested = append(l.to.change.Untested, text)
+				l.to.change.UntestedFaults = append(l.to.change.UntestedFaults, text)
 			}
 		}
 		if !kept {
 			c := from.links[0].to.change
-			c.Untested = append(c.Untested, fmt.Sprintf("fault removed: the objectives are no longer tested against any %s fault", kind))
+			c.UntestedFaults = append(c.UntestedFaults, fmt.Sprintf("fault removed: the objectives are no longer tested against any %s fault", kind))
 		}
 	}
 }
 
 // describeHiddenFault explains how the end of the run or the warm-up now hides a fault of a kind that
 // both scenarios have. It returns "" if no fault is hidden.
-func describeHiddenFault(l *link, kind scenario.FaultKind, was, is exposure) string {
+func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is faultExposure) string {
 	before, after := l.from.spec, l.to.spec
-	spell := func(d time.Duration) string { return result.Quantity(d.Seconds(), "s") }
-	isShorter := func(now, old time.Duration) bool { return now.Seconds() < old.Seconds()*(1-worsening/100.0) }
-	// A fault is hidden if the warm-up covers more faults and leaves fewer.
-	hides := func(old, now int) bool { return now > old && is.scheduled-now < was.scheduled-old }
-	random := was.random && is.random
+	formatDuration := func(d time.Duration) string { return result.FormatQuantity(d.Seconds(), "s") }
+	isShorter := func(now, old time.Duration) bool { return now.Seconds() < old.Seconds()*(1-tolerancePercent/100.0) }
+	// A fault is hidden if more faults now fall within the warm-up and fewer fall after it.
+	hides := func(old, now int) bool { return now > old && is.scheduledCount-now < was.scheduledCount-old }
+	random := was.hasRandom && is.hasRandom
 	switch {
-	case is.scheduled < was.scheduled && was.last >= after.Duration:
+	case is.scheduledCount < was.scheduledCount && was.lastStart >= after.Duration:
 		return fmt.Sprintf("duration shortened: the run ends at %s, so the objectives are no longer tested against the %s fault at %s",
-			spell(after.Duration), kind, spell(was.last))
+			formatDuration(after.Duration), kind, formatDuration(was.lastStart))
 	case random && isShorter(after.Duration, before.Duration):
 		return fmt.Sprintf("duration shortened from %s to %s: the objectives are tested against fewer random %s faults",
-			spell(before.Duration), spell(after.Duration), kind)
+			formatDuration(before.Duration), formatDuration(after.Duration), kind)
 	case !hasObjectiveAfterWarmup(before) || !hasObjectiveAfterWarmup(after):
 	case hides(was.beginInWarmup, is.beginInWarmup), hides(was.endInWarmup, is.endInWarmup),
 		random && isShorter(after.Duration-after.Warmup, before.Duration-before.Warmup):
 		return fmt.Sprintf("objectives loosened: the warmup of %s now hides a %s fault from the objectives on lag, latency and stalls",
-			spell(after.Warmup), kind)
+			formatDuration(after.Warmup), kind)
 	}
 	return ""
 }

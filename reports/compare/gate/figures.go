@@ -6,20 +6,22 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A Figure is one number of a scenario, as people read it in a diff.
+// A Figure is a named result value of a scenario, formatted for people who review the baseline's
+// diff.
 type Figure struct{ Name, Value string }
 
-// A shown figure is a metric's mean a run, its pooled ratio, or a quantile of it.
-type shown struct {
+// A figureSpec selects one statistic of a metric: its mean per run, its pooled ratio, or a
+// quantile.
+type figureSpec struct {
 	metric   string
-	quantile float64 // 0: the mean
-	column   string  // how the title names the quantile
+	quantile float64 // 0 selects the mean
+	column   string  // name of the quantile in the title, such as "p99"
 }
 
-// mainFigures are those of a baseline: what was lost, for how long nobody wrote, how far
-// behind readers were, and what that cost.
-func mainFigures() []shown {
-	return []shown{
+// keyFigureSpecs returns the figures that a baseline stores: lost and duplicated records, producer
+// stalls, latency, consumer lag and consumer cost.
+func keyFigureSpecs() []figureSpec {
+	return []figureSpec{
 		{"records.generated", 0, ""},
 		{"records.lost.acked", 0, ""},
 		{"records.lost.buffer", 0, ""},
@@ -43,36 +45,37 @@ func mainFigures() []shown {
 	}
 }
 
-// compared are the rows that may make a change worse.
-func compared() []string {
-	titles := make([]string, 0, len(mainFigures()))
-	for _, f := range mainFigures() {
+// comparedRowTitles returns the titles of the comparison rows that are checked for regressions.
+func comparedRowTitles() []string {
+	titles := make([]string, 0, len(keyFigureSpecs()))
+	for _, f := range keyFigureSpecs() {
 		titles = append(titles, f.title())
 	}
 	return titles
 }
 
-// comparedPerTopic returns patterns for the same rows of each topic.
-func comparedPerTopic() []string {
-	titles := make([]string, 0, len(mainFigures()))
-	for _, f := range mainFigures() {
+// perTopicRowPatterns returns patterns that match the per-topic rows of the key figures.
+func perTopicRowPatterns() []string {
+	titles := make([]string, 0, len(keyFigureSpecs()))
+	for _, f := range keyFigureSpecs() {
 		f.metric += "{*topic=*}"
 		titles = append(titles, f.title())
 	}
 	return titles
 }
 
-func (f shown) title() string {
+func (f figureSpec) title() string {
 	if f.column == "" {
 		return f.metric
 	}
 	return f.metric + " " + f.column
 }
 
-// Figures are a result's main figures; what was not observed, and counts of nothing, are left out.
-func Figures(set *result.Set) []Figure {
+// KeyFigures returns the figures of a result that a baseline stores. Unobserved metrics and zero
+// counts are omitted.
+func KeyFigures(set *result.Set) []Figure {
 	var all []Figure
-	for _, f := range mainFigures() {
+	for _, f := range keyFigureSpecs() {
 		m, found := set.Metric(f.metric)
 		if !found {
 			continue
@@ -81,14 +84,15 @@ func Figures(set *result.Set) []Figure {
 		if f.quantile > 0 {
 			value = quantileOf(m, f.quantile)
 		}
-		if text := result.Quantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // not NaN
+		if text := result.FormatQuantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // value == value excludes NaN
 			all = append(all, Figure{f.title(), text})
 		}
 	}
 	return all
 }
 
-// quantileOf is a quantile that a metric lists, or what lies nearest above it.
+// quantileOf returns the lowest recorded quantile of m at or above p. It falls back to the highest
+// recorded quantile, and then to the mean.
 func quantileOf(m *result.Metric, p float64) float64 {
 	for _, q := range m.Quantiles {
 		if q.P >= p {
@@ -101,18 +105,19 @@ func quantileOf(m *result.Metric, p float64) float64 {
 	return m.Mean
 }
 
-// changed are the figures that differ, in words; one that is not there is 0.
-func changed(before map[string]string, after []Figure) []string {
+// describeChangedFigures describes each figure that differs between before and after. A missing
+// figure counts as 0.
+func describeChangedFigures(before map[string]string, after []Figure) []string {
 	now := map[string]string{}
 	for _, f := range after {
 		now[f.Name] = f.Value
 	}
-	var words []string
-	for _, f := range mainFigures() {
+	var descriptions []string
+	for _, f := range keyFigureSpecs() {
 		name := f.title()
 		if was, is := cmp.Or(before[name], "0"), cmp.Or(now[name], "0"); was != is {
-			words = append(words, name+" "+was+" → "+is)
+			descriptions = append(descriptions, name+" "+was+" → "+is)
 		}
 	}
-	return words
+	return descriptions
 }

@@ -1,13 +1,13 @@
-// Package gate judges a change: a scenario and its settings as they are now against what a
-// baseline holds of them.
+// Package gate checks a change for regressions by comparing the current scenarios and their
+// settings with those stored in a baseline.
 //
-// A change fails if it weakens a guarantee or cuts retention, if it removes or loosens an objective,
-// if it hides a fault from the objectives, if an objective fails that held before, or if a figure is
-// worse beyond the noise in runs that share their random numbers. On request, figures that differ only
-// by the version of kafkasim fail too.
+// A change fails if it weakens a guarantee or reduces retention, removes or loosens an objective,
+// hides a fault from the objectives, breaks an objective that used to pass, or makes a metric
+// significantly worse in paired runs. Optionally, it also fails if a metric differs only because
+// the kafkasim version changed.
 //
-// Match pairs the scenarios with the baseline and does the comparisons that need no simulation.
-// Judge adds the results of the runs.
+// Match pairs the scenarios with the baseline and performs the comparisons that need no simulation.
+// Evaluate adds the findings from the simulated runs.
 package gate
 
 import (
@@ -15,149 +15,151 @@ import (
 	"slices"
 )
 
-// State is what came of a scenario.
+// State is the overall outcome of checking one scenario.
 type State uint8
 
-// The states, from good to bad.
+// The states of a checked scenario, from best to worst.
 const (
-	Holds     State = iota // nothing is worse
-	New                    // the baseline does not have it; nothing fails
-	Unsettled              // too little is known to say so
-	Worse                  // something fails that did not
-	Broken                 // the file is no valid scenario
+	OK           State = iota // nothing got worse
+	NewScenario               // not in the baseline, and nothing fails
+	Inconclusive              // not enough data to decide
+	Regressed                 // something fails that did not fail before
+	Invalid                   // the file is not a valid scenario
 )
 
-// String is the state in one word.
+// String returns the one-word name of the state.
 func (s State) String() string {
 	switch s {
-	case Holds:
+	case OK:
 		return "ok"
-	case New:
+	case NewScenario:
 		return "new"
-	case Unsettled:
+	case Inconclusive:
 		return "unsettled"
-	case Worse:
+	case Regressed:
 		return "worse"
-	case Broken:
+	case Invalid:
 		return "broken"
 	}
 	return "?"
 }
 
-// Weight is what a finding does to its scenario's state.
-type Weight uint8
+// Severity determines how a finding affects the state of its scenario.
+type Severity uint8
 
-// The weights, the lightest first.
+// The severities of a finding, from lowest to highest.
 const (
-	Told     Weight = iota // good to know
-	Noted                  // a rename, an addition or a removal, which is always shown
-	Doubtful               // the files may mean something else than what was judged
-	Known                  // the baseline has it too
-	Unclear                // cannot be said yet
-	Fails
+	SeverityInfo         Severity = iota // for information only
+	SeverityNotice                       // a rename, addition or removal; always shown
+	SeverityWarning                      // the files may have been interpreted differently than intended
+	SeverityKnown                        // a problem that the baseline also has
+	SeverityInconclusive                 // not enough data to decide
+	SeverityFailure
 )
 
-// A Finding is one sentence about a scenario.
+// A Finding is a one-sentence observation about a checked scenario.
 type Finding struct {
-	Weight Weight
-	Words  string
-	Detail string // what it rests on; may be ""
-	File   string // that says it; "": the scenario's
-	Line   int    // 0 where no line says it
+	Severity Severity
+	Message  string
+	Detail   string // supporting evidence; may be empty
+	File     string // file that the finding refers to; "" for the scenario file
+	Line     int    // line number in File; 0 if no line applies
 }
 
-// A Case is a scenario that was checked.
-type Case struct {
-	Name     string
-	Source   string // the file, or the name of an embedded one
-	Runs     int
-	Holding  int // objectives that pass
-	Of       int // objectives
-	New      bool
-	Same     bool // as the baseline's, whatever has changed that changes no answer
-	Broken   bool
-	Findings []Finding // worst first
-	Seconds  float64   // that it took
+// A ScenarioReport holds the outcome of checking one scenario.
+type ScenarioReport struct {
+	Name             string
+	Source           string // file path, or the name of a built-in scenario
+	Runs             int
+	PassedObjectives int
+	TotalObjectives  int
+	IsNew            bool
+	IsUnchanged      bool // equivalent to the baseline; any edits do not affect the results
+	IsInvalid        bool
+	Findings         []Finding // sorted by descending severity
+	ElapsedSeconds   float64   // wall-clock duration of the check
 }
 
-// State is what the findings come to.
-func (c *Case) State() State {
-	worst := Told
+// State returns the scenario's overall state, derived from its most severe finding.
+func (c *ScenarioReport) State() State {
+	worst := SeverityInfo
 	for i := range c.Findings {
-		worst = max(worst, c.Findings[i].Weight)
+		worst = max(worst, c.Findings[i].Severity)
 	}
 	switch {
-	case c.Broken:
-		return Broken
-	case worst == Fails:
-		return Worse
-	case worst == Unclear:
-		return Unsettled
-	case c.New:
-		return New
+	case c.IsInvalid:
+		return Invalid
+	case worst == SeverityFailure:
+		return Regressed
+	case worst == SeverityInconclusive:
+		return Inconclusive
+	case c.IsNew:
+		return NewScenario
 	}
-	return Holds
+	return OK
 }
 
-// Accept makes what the findings say the state from which a later change is judged.
-func (c *Case) Accept() {
+// AcceptFindings downgrades failing and inconclusive findings to SeverityKnown. It is used when the
+// current state becomes the new baseline.
+func (c *ScenarioReport) AcceptFindings() {
 	for i := range c.Findings {
-		c.Findings[i].Weight = min(c.Findings[i].Weight, Known)
+		c.Findings[i].Severity = min(c.Findings[i].Severity, SeverityKnown)
 	}
 }
 
-// sort puts the worst finding first.
-func (c *Case) sort() {
-	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return cmp.Compare(b.Weight, a.Weight) })
+// sortFindings orders the findings by descending severity.
+func (c *ScenarioReport) sortFindings() {
+	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return cmp.Compare(b.Severity, a.Severity) })
 }
 
-// A Report is everything that was checked by one command.
+// A Report holds the outcomes of all scenarios checked by one command.
 type Report struct {
-	Baseline string // its file; "" without
-	Cases    []Case
-	Notes    []string // about the command as a whole
+	BaselinePath string // "" if there is no baseline file
+	Scenarios    []ScenarioReport
+	Notes        []string // remarks that do not belong to a single scenario
 }
 
-// Count is how many cases are in a state.
-func (r *Report) Count(state State) int {
+// CountInState returns the number of scenarios in the given state.
+func (r *Report) CountInState(state State) int {
 	n := 0
-	for i := range r.Cases {
-		if r.Cases[i].State() == state {
+	for i := range r.Scenarios {
+		if r.Scenarios[i].State() == state {
 			n++
 		}
 	}
 	return n
 }
 
-// WorstFirst are the cases, those that need a reader first, and else in their order.
-func (r *Report) WorstFirst() []Case {
-	cases := slices.Clone(r.Cases)
-	slices.SortStableFunc(cases, func(a, b Case) int { return cmp.Compare(b.State(), a.State()) })
+// SortedWorstFirst returns the scenario reports ordered from the worst state to the best. Reports
+// in the same state keep their order.
+func (r *Report) SortedWorstFirst() []ScenarioReport {
+	cases := slices.Clone(r.Scenarios)
+	slices.SortStableFunc(cases, func(a, b ScenarioReport) int { return cmp.Compare(b.State(), a.State()) })
 	return cases
 }
 
-// Exit codes of a check (docs/contract.md).
+// Exit codes of `kafkasim check` (docs/contract.md).
 const (
-	exitDone      = 0
-	exitUnsettled = 98
-	exitWorse     = 99
-	exitBroken    = 104
+	exitOK           = 0
+	exitInconclusive = 98
+	exitRegressed    = 99
+	exitInvalid      = 104
 )
 
-// ExitCode is the exit code that the report calls for.
+// ExitCode returns the process exit code for the worst state in the report.
 func (r *Report) ExitCode() int {
-	worst := Holds
-	for i := range r.Cases {
-		worst = max(worst, r.Cases[i].State())
+	worst := OK
+	for i := range r.Scenarios {
+		worst = max(worst, r.Scenarios[i].State())
 	}
 	switch worst {
-	case Broken:
-		return exitBroken
-	case Worse:
-		return exitWorse
-	case Unsettled:
-		return exitUnsettled
-	case Holds, New:
+	case Invalid:
+		return exitInvalid
+	case Regressed:
+		return exitRegressed
+	case Inconclusive:
+		return exitInconclusive
+	case OK, NewScenario:
 	}
-	return exitDone
+	return exitOK
 }

@@ -9,53 +9,54 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Stored scenario is an entry of the baseline, parsed.
-type Stored struct {
+// A StoredScenario is a baseline entry together with its parsed scenario.
+type StoredScenario struct {
 	Entry *Entry
 	Spec  *scenario.Spec
 }
 
-// A Current scenario is one that is being checked.
-type Current struct {
-	Source string // its file, with forward slashes
+// A CurrentScenario is a scenario that is being checked against the baseline.
+type CurrentScenario struct {
+	Source string // file path, with forward slashes
 	Spec   *scenario.Spec
 }
 
-// A link connects a stored scenario to a current one that has some or all of its topics.
-type link struct {
-	from, to *node
+// A scenarioLink connects a stored scenario to a current one that has some or all of its topics.
+type scenarioLink struct {
+	from, to *scenarioNode
 	topics   []guarantee.Pair
 	diff     guarantee.Diff
-	names    renames
+	renames  renameTable
 }
 
-// A node is a stored or a current scenario with its links.
-type node struct {
-	source  string
-	entry   *Entry // nil for a current scenario
-	spec    *scenario.Spec
-	setup   *guarantee.Setup
-	links   []*link // the first one is to the closest counterpart
-	primary bool    // the first link pairs the scenarios as wholes
-	change  *Change // of a current scenario that has links
+// A scenarioNode is a stored or current scenario together with its links to matching scenarios.
+type scenarioNode struct {
+	source         string
+	entry          *Entry // nil for a current scenario
+	spec           *scenario.Spec
+	setup          *guarantee.Setup
+	links          []*scenarioLink // the first link leads to the closest match
+	hasPrimaryLink bool            // the first link matches whole scenarios, not just topics
+	change         *Change         // set only for a current scenario that has links
 }
 
-// Match finds what each current scenario is compared with, and compares everything that needs no
-// simulation. It follows scenarios that were renamed, moved, split or merged. Stored must hold only
-// the scenarios that have the name of a current one or whose file is gone.
+// Match finds the stored scenarios with which each current scenario is compared, and performs all
+// comparisons that need no simulation. It tracks scenarios that were renamed, moved, split or
+// merged. The stored slice must contain only scenarios that have the name of a current one or whose
+// file no longer exists.
 //
-// The result has a Change for each current scenario, or nil for a new one. Deleted are the stored
-// scenarios of which no topic is left.
-func Match(stored []Stored, current []Current) (changes []*Change, deleted []Stored) {
-	before, after := make([]*node, len(stored)), make([]*node, len(current))
+// It returns one Change per current scenario, which is nil for a new scenario, and the stored
+// scenarios that have no topic left.
+func Match(stored []StoredScenario, current []CurrentScenario) (changes []*Change, deleted []StoredScenario) {
+	before, after := make([]*scenarioNode, len(stored)), make([]*scenarioNode, len(current))
 	for i, s := range stored {
-		before[i] = &node{source: s.Entry.Source, entry: s.Entry, spec: s.Spec, setup: guarantee.NewSetup(s.Spec)}
+		before[i] = &scenarioNode{source: s.Entry.Source, entry: s.Entry, spec: s.Spec, setup: guarantee.NewSetup(s.Spec)}
 	}
 	for i, c := range current {
-		after[i] = &node{source: c.Source, spec: c.Spec, setup: guarantee.NewSetup(c.Spec)}
+		after[i] = &scenarioNode{source: c.Source, spec: c.Spec, setup: guarantee.NewSetup(c.Spec)}
 	}
-	linkWhere(before, after, func(from, to *node) bool { return from.entry.Name == to.spec.Name })
-	linkWhere(before, after, func(from, to *node) bool { return from.source == to.source })
+	linkPairsWhere(before, after, func(from, to *scenarioNode) bool { return from.entry.Name == to.spec.Name })
+	linkPairsWhere(before, after, func(from, to *scenarioNode) bool { return from.source == to.source })
 	linkMostSimilar(before, after)
 	linkMovedTopics(before, after, guarantee.SameName)
 	linkMovedTopics(before, after, guarantee.SameWorkload)
@@ -63,7 +64,7 @@ func Match(stored []Stored, current []Current) (changes []*Change, deleted []Sto
 		for _, l := range from.links {
 			l.addSplitParts()
 			l.diff = guarantee.Compare(from.setup, l.to.setup, l.topics)
-			l.names = renamesOf(l)
+			l.renames = renamesOf(l)
 		}
 	}
 	for _, to := range after {
@@ -82,27 +83,28 @@ func Match(stored []Stored, current []Current) (changes []*Change, deleted []Sto
 	return changes, deleted
 }
 
-// connect adds pairs of topics to the link between two scenarios, and creates the link if needed.
-func connect(from, to *node, topics []guarantee.Pair) {
-	if i := slices.IndexFunc(from.links, func(l *link) bool { return l.to == to }); i >= 0 {
+// addLink adds pairs of topics to the link between two scenarios, creating the link if needed.
+func addLink(from, to *scenarioNode, topics []guarantee.Pair) {
+	if i := slices.IndexFunc(from.links, func(l *scenarioLink) bool { return l.to == to }); i >= 0 {
 		from.links[i].topics = append(from.links[i].topics, topics...)
 		return
 	}
-	l := &link{from: from, to: to, topics: topics}
+	l := &scenarioLink{from: from, to: to, topics: topics}
 	from.links, to.links = append(from.links, l), append(to.links, l)
 }
 
-func matchAllTopics(from, to *node) []guarantee.Pair {
-	return guarantee.MatchTopics(from.setup, to.setup, from.setup.AllTopics(), to.setup.AllTopics(), guarantee.AnyLikeness)
+func matchAllTopics(from, to *scenarioNode) []guarantee.Pair {
+	return guarantee.MatchTopics(from.setup, to.setup, from.setup.AllTopics(), to.setup.AllTopics(), guarantee.AnySimilarity)
 }
 
-// linkWhere links scenarios without a counterpart one to one.
-func linkWhere(before, after []*node, isSame func(from, to *node) bool) {
+// linkPairsWhere links stored and current scenarios one to one where isSame is true and neither has
+// a primary link yet.
+func linkPairsWhere(before, after []*scenarioNode, isSame func(from, to *scenarioNode) bool) {
 	for _, from := range before {
 		for _, to := range after {
-			if !from.primary && !to.primary && isSame(from, to) {
-				connect(from, to, matchAllTopics(from, to))
-				from.primary, to.primary = true, true
+			if !from.hasPrimaryLink && !to.hasPrimaryLink && isSame(from, to) {
+				addLink(from, to, matchAllTopics(from, to))
+				from.hasPrimaryLink, to.hasPrimaryLink = true, true
 			}
 		}
 	}
@@ -110,27 +112,28 @@ func linkWhere(before, after []*node, isSame func(from, to *node) bool) {
 
 // linkMostSimilar links the scenarios whose name and file have both changed. They must share a topic,
 // and the most similar texts are linked first.
-func linkMostSimilar(before, after []*node) {
+func linkMostSimilar(before, after []*scenarioNode) {
 	type option struct {
-		from, to   *node
+		from, to   *scenarioNode
 		similarity float64
 	}
 	var options []option
 	for _, from := range before {
 		for _, to := range after {
-			if !from.primary && !to.primary {
-				options = append(options, option{from, to, similarity(from.spec, to.spec)})
+			if !from.hasPrimaryLink && !to.hasPrimaryLink {
+				options = append(options, option{from, to, textSimilarity(from.spec, to.spec)})
 			}
 		}
 	}
 	slices.SortStableFunc(options, func(a, b option) int { return cmp.Compare(b.similarity, a.similarity) })
 	for _, o := range options {
-		linkWhere([]*node{o.from}, []*node{o.to}, func(from, to *node) bool { return len(matchAllTopics(from, to)) > 0 })
+		linkPairsWhere([]*scenarioNode{o.from}, []*scenarioNode{o.to}, func(from, to *scenarioNode) bool { return len(matchAllTopics(from, to)) > 0 })
 	}
 }
 
-// similarity is the share of words that two scenarios and their files have in common (Dice's coefficient).
-func similarity(a, b *scenario.Spec) float64 {
+// textSimilarity returns the fraction of words that two scenarios and their files have in common
+// (Dice's coefficient).
+func textSimilarity(a, b *scenario.Spec) float64 {
 	words := func(s *scenario.Spec) []string {
 		texts := []string{s.Text}
 		for _, f := range s.Files {
@@ -152,38 +155,38 @@ func similarity(a, b *scenario.Spec) float64 {
 }
 
 // linkMovedTopics links stored scenarios to the other scenarios that their topics have moved to.
-func linkMovedTopics(before, after []*node, evidence guarantee.Evidence) {
+func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchLevel) {
 	for _, from := range before {
 		for _, to := range after {
-			if from.primary && from.links[0].to == to {
+			if from.hasPrimaryLink && from.links[0].to == to {
 				continue
 			}
 			left := from.unpairedTopics()
-			if evidence == guarantee.SameName && from.primary {
+			if evidence == guarantee.SameName && from.hasPrimaryLink {
 				left = from.topicsNotKept(len(to.links) == 0)
 			}
 			if len(left) == 0 {
 				continue
 			}
 			if topics := guarantee.MatchTopics(from.setup, to.setup, left, to.unpairedTopics(), evidence); len(topics) > 0 {
-				connect(from, to, topics)
+				addLink(from, to, topics)
 			}
 		}
 	}
 }
 
-// addSplitParts pairs topics that have moved to another scenario with the parts that were split off
-// them there.
-func (l *link) addSplitParts() {
+// addSplitParts handles topics that moved to another scenario and were split there. It pairs each
+// with the new topics that were split from it.
+func (l *scenarioLink) addSplitParts() {
 	unpaired := l.to.unpairedTopics()
-	if len(unpaired) == 0 || l.from.primary && l == l.from.links[0] { // matched as wholes, parts included
+	if len(unpaired) == 0 || l.from.hasPrimaryLink && l == l.from.links[0] { // a primary link already includes the split topics
 		return
 	}
 	var from, to []int
 	for _, t := range l.topics {
 		from, to = append(from, t.Before), append(to, t.After)
 	}
-	for _, t := range guarantee.MatchTopics(l.from.setup, l.to.setup, from, append(to, unpaired...), guarantee.AnyLikeness) {
+	for _, t := range guarantee.MatchTopics(l.from.setup, l.to.setup, from, append(to, unpaired...), guarantee.AnySimilarity) {
 		if slices.Contains(unpaired, t.After) {
 			l.topics = append(l.topics, t)
 		}
@@ -191,7 +194,7 @@ func (l *link) addSplitParts() {
 }
 
 // unpairedTopics returns the topics of a scenario that none of its links covers.
-func (n *node) unpairedTopics() []int {
+func (n *scenarioNode) unpairedTopics() []int {
 	paired := make([]bool, len(n.spec.Topics))
 	for _, l := range n.links {
 		for _, t := range l.topics {
@@ -205,10 +208,10 @@ func (n *node) unpairedTopics() []int {
 	return slices.DeleteFunc(n.setup.AllTopics(), func(t int) bool { return paired[t] })
 }
 
-// topicsNotKept returns the topics of a stored scenario that its closest counterpart does not have
-// under the same name. If both the name and the file of the scenario are gone, any new scenario may
-// be one of its parts, so all topics are returned for a new one.
-func (n *node) topicsNotKept(forNew bool) []int {
+// topicsNotKept returns the topics of a stored scenario that its closest match does not have under
+// the same name. If both the scenario's name and its file are gone, any new scenario may have been
+// split from it, so all topics are returned when forNew is true.
+func (n *scenarioNode) topicsNotKept(forNew bool) []int {
 	l := n.links[0]
 	if forNew && n.entry.Name != l.to.spec.Name && n.source != l.to.source {
 		return n.setup.AllTopics()

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const shop = `scenario: shop
+const shopScenario = `scenario: shop
 duration: 1 min
 cluster: {brokers: 3, racks: 3, controllers: 3}
 topics:
@@ -24,13 +24,13 @@ consumers:
   - {group: billing, topics: [orders], members: 2, processing: {time: 1 ms}}
 `
 
-func checkTexts(t *testing.T, before, after string) (failures, notes string) {
+func checkScenarioTexts(t *testing.T, before, after string) (failures, notes string) {
 	t.Helper()
-	f, n := check([]Current{{"shop.yaml", mustParse(t, before)}}, []Current{{"shop.yaml", mustParse(t, after)}})
+	f, n := checkWithoutRuns([]CurrentScenario{{"shop.yaml", mustParse(t, before)}}, []CurrentScenario{{"shop.yaml", mustParse(t, after)}})
 	return strings.Join(f, "\n"), strings.Join(n, "\n")
 }
 
-func TestChangesAreMatchedOrNamed(t *testing.T) {
+func TestEditsProduceExpectedFailuresAndNotes(t *testing.T) {
 	t.Parallel()
 	const audit = "consumers:\n  - {group: audit, topics: [orders], members: 1, processing: {time: 2 ms}%s}\n"
 	split := []string{"web, topic: orders", "web, topic: orders-eu", "  - {name: logs", "  - {name: orders-eu, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n  - {name: logs"}
@@ -62,14 +62,14 @@ func TestChangesAreMatchedOrNamed(t *testing.T) {
 			"", "group split: billing into billing-us + billing-eu",
 		},
 	} {
-		failures, notes := checkTexts(t, shop, strings.NewReplacer(c.replace...).Replace(shop))
+		failures, notes := checkScenarioTexts(t, shopScenario, strings.NewReplacer(c.replace...).Replace(shopScenario))
 		if (failures == "") != (c.failure == "") || !strings.Contains(failures, c.failure) || !strings.Contains(notes, c.note) {
 			t.Errorf("%s: failures %q and notes %q, want %q and %q", c.name, failures, notes, c.failure, c.note)
 		}
 	}
 }
 
-func TestObjectivesKeepTheirFaults(t *testing.T) {
+func TestRemovingOrHidingFaultFailsCheck(t *testing.T) {
 	t.Parallel()
 	const (
 		lag    = "objectives: [max(lag.time) < 5 s]\n"
@@ -97,14 +97,14 @@ func TestObjectivesKeepTheirFaults(t *testing.T) {
 		{"a warm-up over random faults", lag + random, []string{"faults:", "warmup: 40 s\nfaults:"}, hidden},
 		{"less time for random faults", loss + random, []string{"duration: 1 min", "duration: 10 s"}, "fewer random broker_crash faults"},
 	} {
-		failures, _ := checkTexts(t, shop+c.before, strings.NewReplacer(c.replace...).Replace(shop+c.before))
+		failures, _ := checkScenarioTexts(t, shopScenario+c.before, strings.NewReplacer(c.replace...).Replace(shopScenario+c.before))
 		if (failures == "") != (c.failure == "") || !strings.Contains(failures, c.failure) {
 			t.Errorf("%s: failures %q, want %q", c.name, failures, c.failure)
 		}
 	}
 }
 
-func TestWhichObjectivesAreLooser(t *testing.T) {
+func TestLoosenedObjectivesAreDetected(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		strict, other string
@@ -120,7 +120,7 @@ func TestWhichObjectivesAreLooser(t *testing.T) {
 		{"produce.availability >= 99.9 %", "produce.availability >= 99 %", false},
 		{"durability.acked >= 0.999999999999", "durability.acked >= 0.99999999999", false},
 		{"max(lag.time) < 5 s", "max(lag.time) <= 5 s", false},
-		{"max(lag.time) < 5 s", "max(lag.time{group=billing}) < 5 s", true}, // the only group
+		{"max(lag.time) < 5 s", "max(lag.time{group=billing}) < 5 s", true}, // billing is the only consumer group
 		{"max(lag.time) < 5 s", "mean(lag.time) < 5 s", false},
 		{"max(lag.time) < 30 s", "p99(lag.time{group=billing}) < 1 min", false},
 		{"p99(produce.latency) < 1 s", "p95(produce.latency) < 1 s", false},
@@ -132,21 +132,21 @@ func TestWhichObjectivesAreLooser(t *testing.T) {
 		{"alert(Lag{consumergroup=billing}) < 5 min", "alert(Lag) < 5 min", false},
 		{"alert(Lag) == none", "alert(Lag{consumergroup=billing}) == none", false},
 	} {
-		strict, other := shop+"objectives:\n  - "+c.strict+"\n", shop+"objectives:\n  - "+c.other+"\n"
-		if failures, _ := checkTexts(t, other, strict); failures != "" {
+		strict, other := shopScenario+"objectives:\n  - "+c.strict+"\n", shopScenario+"objectives:\n  - "+c.other+"\n"
+		if failures, _ := checkScenarioTexts(t, other, strict); failures != "" {
 			t.Errorf("%s does not replace %s: %s", c.strict, c.other, failures)
 		}
 		want := "objective loosened: " + c.other + "; before: " + c.strict
 		if c.equivalent {
 			want = ""
 		}
-		if failures, _ := checkTexts(t, strict, other); failures != want {
+		if failures, _ := checkScenarioTexts(t, strict, other); failures != want {
 			t.Errorf("%s in place of %s: %q, want %q", c.other, c.strict, failures, want)
 		}
 	}
 }
 
-func TestRenamedPodsAreAChangeForAlertRules(t *testing.T) {
+func TestPodRenameCountsAsChangeOnlyWithAlertRules(t *testing.T) {
 	t.Parallel()
 	spec := func(cluster string, ruleFiles int) *scenario.Spec {
 		return &scenario.Spec{Clusters: []scenario.Cluster{{Strimzi: &scenario.StrimziNames{Cluster: cluster}}}, Alerts: make([]scenario.RuleFile, ruleFiles)}
@@ -159,15 +159,16 @@ func TestRenamedPodsAreAChangeForAlertRules(t *testing.T) {
 	}
 }
 
-// The aligned baseline of a scenario that was only renamed is that scenario, so their runs are identical.
+// If a scenario was only renamed, its aligned baseline must equal the current scenario, so that
+// their runs are identical.
 func TestAlignUndoesRenames(t *testing.T) {
 	t.Parallel()
-	text := shop + "objectives:\n  - max(lag.time{group=billing}) < 5 s\n"
+	text := shopScenario + "objectives:\n  - max(lag.time{group=billing}) < 5 s\n"
 	before := mustParse(t, text)
 	now := mustParse(t, strings.NewReplacer("orders", "sales", "pay", "web", "web", "pay", "billing", "ledger").Replace(text))
-	changes, _ := Match([]Stored{{&Entry{Name: "shop"}, before}}, []Current{{Spec: now}})
+	changes, _ := Match([]StoredScenario{{&Entry{Name: "shop"}, before}}, []CurrentScenario{{Spec: now}})
 	aligned, renamed := changes[0].Align(before, now)
-	if !renamed || !aligned.SameButAlerts(now) || !reflect.DeepEqual(aligned.Objectives, now.Objectives) {
+	if !renamed || !aligned.EqualIgnoringAlerts(now) || !reflect.DeepEqual(aligned.Objectives, now.Objectives) {
 		t.Errorf("renamed: %t, aligned: %+v", renamed, aligned)
 	}
 	if !reflect.DeepEqual(before, mustParse(t, text)) {

@@ -13,9 +13,9 @@ import (
 // be compared.
 type condition struct {
 	scenario.Objective
-	subject string // the metric without labels, or alert(RULE)
+	subject string // metric name without labels, or alert(RULE)
 	labels  []scenario.Label
-	metric  scenario.Metric // zero for an alert
+	metric  scenario.Metric // zero value for an objective on an alert
 }
 
 func conditionOf(o *scenario.Objective) condition {
@@ -39,11 +39,12 @@ func conditionOf(o *scenario.Objective) condition {
 		c.Aggregate, c.Quantile = scenario.AggregateQuantile, 0.5
 	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateQuantile, scenario.AggregateProbability:
 	}
-	// No metric is negative, so a mean of 0 means 0 in every run. Counts are whole numbers.
+	// Metrics are never negative, so a mean of 0 implies 0 in every run. Counts are integers, so "<
+	// 1" equals "<= 0".
 	if c.Op == scenario.OpEqual && c.Value == 0 {
 		c.Op = scenario.OpLessEqual
 	}
-	if c.Aggregate == scenario.AggregateMax && c.metric.Kind == scenario.Count && c.Op == scenario.OpLess && c.Value == 1 {
+	if c.Aggregate == scenario.AggregateMax && c.metric.Kind == scenario.CountMetric && c.Op == scenario.OpLess && c.Value == 1 {
 		c.Op, c.Value = scenario.OpLessEqual, 0
 	}
 	if c.Aggregate == scenario.AggregateMean && c.Op == scenario.OpLessEqual && c.Value == 0 {
@@ -63,19 +64,21 @@ func (c condition) metricWithLabels() string {
 	return c.subject + "{" + strings.Join(parts, ",") + "}"
 }
 
-// kindOf returns the kind of name that a label holds. Exporters label groups in several ways.
-func kindOf(label string) string {
+// entityKindOf returns the kind of entity that a label names. Exporters use several label names for
+// consumer groups, and all of them map to "group".
+func entityKindOf(label string) string {
 	if strings.Contains(strings.ToLower(label), "group") {
 		return "group"
 	}
 	return label
 }
 
-// renamed returns the condition with the names of an aligned scenario.
-func (c condition) renamed(names renames) condition {
+// withRenames returns the condition with its label values translated to the names used by the
+// current scenario.
+func (c condition) withRenames(names renameTable) condition {
 	c.labels = slices.Clone(c.labels)
 	for i, l := range c.labels {
-		c.labels[i].Value = names[kindOf(l.Name)].current(l.Value)
+		c.labels[i].Value = names[entityKindOf(l.Name)].currentName(l.Value)
 	}
 	return c
 }
@@ -86,14 +89,16 @@ func isLowerBound(op scenario.Op) bool {
 	return op == scenario.OpGreater || op == scenario.OpGreaterEqual
 }
 
-// isNear reports whether two numbers differ only by rounding, as 99.9 % and 0.999 do.
-func isNear(a, b float64) bool { return math.Abs(a-b) <= 1e-15*math.Abs(b) }
+// isAlmostEqual reports whether two numbers differ only by floating-point rounding, as 99.9 % and
+// 0.999 do.
+func isAlmostEqual(a, b float64) bool { return math.Abs(a-b) <= 1e-15*math.Abs(b) }
 
-// boundImplies reports whether every x with "x op value" also has "x otherOp other".
+// boundImplies reports whether every x that satisfies "x op value" also satisfies "x otherOp
+// other".
 func boundImplies(op scenario.Op, value float64, otherOp scenario.Op, other float64) bool {
 	inclusive := otherOp == scenario.OpLessEqual || otherOp == scenario.OpGreaterEqual
 	switch {
-	case isNear(value, other):
+	case isAlmostEqual(value, other):
 		return op == otherOp || inclusive && op == scenario.OpEqual ||
 			op == scenario.OpLess && otherOp == scenario.OpLessEqual || op == scenario.OpGreater && otherOp == scenario.OpGreaterEqual
 	case value < other:
@@ -102,8 +107,9 @@ func boundImplies(op scenario.Op, value float64, otherOp scenario.Op, other floa
 	return isLowerBound(otherOp) && (isLowerBound(op) || op == scenario.OpEqual)
 }
 
-// rank places an aggregate between the minimum (0) and the maximum (1). It is NaN for a mean.
-func (c condition) rank() float64 {
+// quantileRank returns the condition's aggregate as a quantile, from 0 for the minimum to 1 for the
+// maximum. It returns NaN for a mean or a probability.
+func (c condition) quantileRank() float64 {
 	switch c.Aggregate {
 	case scenario.AggregateMin:
 		return 0
@@ -118,57 +124,60 @@ func (c condition) rank() float64 {
 
 // implies reports whether c is at least as strict as other.
 func (c condition) implies(other condition) bool {
-	return c.subject == other.subject && c.covers(other) && c.isAsStrictAs(other)
+	return c.subject == other.subject && c.coversLabelsOf(other) && c.isAsStrictAs(other)
 }
 
-// isAsStrictAs compares the aggregates and limits of two conditions on the same subject.
+// isAsStrictAs reports whether the aggregate and limit of c are at least as strict as those of
+// other, which must have the same subject.
 func (c condition) isAsStrictAs(other condition) bool {
 	switch {
 	case c.Alert != nil && (c.Alert.Never || other.Alert.Never):
 		return c.Alert.Never == other.Alert.Never
-	case other.Op == scenario.OpGreaterEqual && other.Value == 0: // always true
+	case other.Op == scenario.OpGreaterEqual && other.Value == 0: // "metric >= 0" is always true
 		return true
 	case !boundImplies(c.Op, c.Value, other.Op, other.Value):
 		return false
 	case c.Aggregate == scenario.AggregateProbability || other.Aggregate == scenario.AggregateProbability:
 		return c.Aggregate == other.Aggregate && c.hasStricterEvent(other)
-	case c.Aggregate == other.Aggregate && isNear(c.Quantile, other.Quantile):
+	case c.Aggregate == other.Aggregate && isAlmostEqual(c.Quantile, other.Quantile):
 		return true
 	case isUpperBound(other.Op):
-		return c.rank() == 1 || c.rank() > other.rank()
+		return c.quantileRank() == 1 || c.quantileRank() > other.quantileRank()
 	}
-	return isLowerBound(other.Op) && (c.rank() == 0 || c.rank() < other.rank())
+	return isLowerBound(other.Op) && (c.quantileRank() == 0 || c.quantileRank() < other.quantileRank())
 }
 
-// hasStricterEvent compares the events of two P(...) conditions. An upper bound on a probability is
-// stricter for a wider event, and a lower bound for a narrower one.
+// hasStricterEvent reports whether the event inside c's P(...) makes it at least as strict as
+// other. An upper bound on a probability is stricter for a wider event, and a lower bound for a
+// narrower one.
 func (c condition) hasStricterEvent(other condition) bool {
 	wider, narrower := boundImplies(other.InnerOp, other.InnerValue, c.InnerOp, c.InnerValue), boundImplies(c.InnerOp, c.InnerValue, other.InnerOp, other.InnerValue)
 	return wider && narrower || wider && isUpperBound(other.Op) || narrower && isLowerBound(other.Op)
 }
 
-// covers reports whether c applies to everything that other's labels select.
-func (c condition) covers(other condition) bool {
+// coversLabelsOf reports whether c applies to everything that other's labels select.
+func (c condition) coversLabelsOf(other condition) bool {
 	subset := func(a, b []scenario.Label) bool {
 		return !slices.ContainsFunc(a, func(l scenario.Label) bool { return !slices.Contains(b, l) })
 	}
-	if c.Alert != nil && !c.Alert.Never { // more labels leave fewer alerts that can satisfy it
+	if c.Alert != nil && !c.Alert.Never { // with more labels, fewer alerts can satisfy the objective
 		return subset(other.labels, c.labels)
 	}
-	wider := c.Alert != nil || c.boundsEveryValue() || c.metric.Kind == scenario.Count && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability
+	wider := c.Alert != nil || c.boundsEveryValue() || c.metric.Kind == scenario.CountMetric && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability
 	return subset(c.labels, other.labels) && (wider || len(c.labels) == len(other.labels))
 }
 
-// boundsEveryValue reports whether the condition holds for a whole exactly if it holds for each part.
+// boundsEveryValue reports whether the condition limits every individual value. Such a condition
+// holds for the total if and only if it holds for each label value.
 func (c condition) boundsEveryValue() bool {
-	if c.metric.Kind == scenario.DistributionKind {
-		return c.rank() == 1 && isUpperBound(c.Op) || c.rank() == 0 && isLowerBound(c.Op)
+	if c.metric.Kind == scenario.DistributionMetric {
+		return c.quantileRank() == 1 && isUpperBound(c.Op) || c.quantileRank() == 0 && isLowerBound(c.Op)
 	}
-	return c.rank() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
+	return c.quantileRank() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
 }
 
 // compareObjectives reports the objectives of a stored scenario that were removed or loosened.
-func compareObjectives(from *node) {
+func compareObjectives(from *scenarioNode) {
 	current := make([][]condition, len(from.links))
 	for i, l := range from.links {
 		for k := range l.to.spec.Objectives {
@@ -177,36 +186,38 @@ func compareObjectives(from *node) {
 	}
 	for i := range from.spec.Objectives {
 		was := conditionOf(&from.spec.Objectives[i])
-		k := linkThatLost(from, was, current)
+		k := findLinkMissingObjective(from, was, current)
 		if k < 0 {
 			continue
 		}
 		text := "objective removed: " + was.Expression
-		// A successor has the same subject and is not itself an objective of the baseline.
+		// The objective counts as loosened if a current objective has the same subject and was not
+		// already in the baseline.
 		if j := slices.IndexFunc(current[k], func(is condition) bool {
 			return is.subject == was.subject && !slices.ContainsFunc(from.spec.Objectives, func(o scenario.Objective) bool { return o.Expression == is.Expression })
 		}); j >= 0 {
 			text = "objective loosened: " + current[k][j].Expression + "; before: " + was.Expression
 		}
 		c := from.links[k].to.change
-		c.Lost = append(c.Lost, text)
+		c.Weakened = append(c.Weakened, text)
 	}
 }
 
-// linkThatLost returns the index of a successor that lacks a stored objective, or -1 if the objective
-// is kept. After a scenario is split, each topic needs the objective in one of the parts that have it.
-func linkThatLost(from *node, was condition, current [][]condition) int {
+// findLinkMissingObjective returns the index of the link to a successor scenario that lacks a
+// stored objective, or -1 if the objective is kept. After a scenario is split, each topic needs the
+// objective in at least one of the scenarios that contain the topic.
+func findLinkMissingObjective(from *scenarioNode, was condition, current [][]condition) int {
 	covered := map[int]bool{}
 	var lacking []int
 	for k, l := range from.links {
-		switch required := requirements(l, was); {
+		switch required := requiredConditions(l, was); {
 		case len(required) == 0:
-		case slices.ContainsFunc(required, func(r condition) bool { return !isKept(r, current[k], l.to.spec) }):
+		case slices.ContainsFunc(required, func(r condition) bool { return !isImpliedBy(r, current[k], l.to.spec) }):
 			lacking = append(lacking, k)
 		case was.Alert != nil:
 			return -1
 		default:
-			covered[-1] = true // kept by a successor, even if it has no topic in common
+			covered[-1] = true // a successor keeps the objective, even if it shares no topic
 			for _, t := range l.topics {
 				covered[t.Before] = true
 			}
@@ -225,20 +236,21 @@ func linkThatLost(from *node, was condition, current [][]condition) int {
 	return -1
 }
 
-// requirements returns the conditions that a successor needs to keep a stored one: one for each part
-// of a subject that was split, and none if the successor does not have the subject.
-func requirements(l *link, was condition) []condition {
-	ofGroups := slices.Contains(was.metric.Labels, "group") && !slices.Contains(was.metric.Labels, "producer")
-	if ofGroups && len(l.to.spec.Groups) == 0 && len(l.from.links) > 1 {
+// requiredConditions returns the conditions that a successor scenario must have to preserve a
+// stored condition. There is one for each part of an entity that was split, and none if the
+// successor does not have the entity.
+func requiredConditions(l *scenarioLink, was condition) []condition {
+	isGroupMetric := slices.Contains(was.metric.Labels, "group") && !slices.Contains(was.metric.Labels, "producer")
+	if isGroupMetric && len(l.to.spec.Groups) == 0 && len(l.from.links) > 1 {
 		return nil
 	}
 	required := []condition{was}
 	for i, label := range was.labels {
-		kind := kindOf(label.Name)
+		kind := entityKindOf(label.Name)
 		if !slices.Contains(namesOf(l.from.spec, kind), label.Value) {
-			continue // a broker, a resource, or another label of an alert
+			continue // not a renamable entity: a broker, a resource or an alert label
 		}
-		successors := l.names[kind].successors[label.Value]
+		successors := l.renames[kind].successors[label.Value]
 		if len(successors) == 0 && slices.Contains(namesOf(l.to.spec, kind), label.Value) {
 			continue
 		}
@@ -255,8 +267,9 @@ func requirements(l *link, was condition) []condition {
 	return required
 }
 
-// isKept reports whether the current conditions together are at least as strict as a required one.
-func isKept(required condition, current []condition, spec *scenario.Spec) bool {
+// isImpliedBy reports whether the current conditions together are at least as strict as the
+// required one.
+func isImpliedBy(required condition, current []condition, spec *scenario.Spec) bool {
 	implied := func(r condition) bool {
 		return slices.ContainsFunc(current, func(is condition) bool { return is.implies(r) })
 	}
@@ -266,7 +279,7 @@ func isKept(required condition, current []condition, spec *scenario.Spec) bool {
 	for _, kind := range append(entityKinds(), "cluster") {
 		names, r := namesOf(spec, kind), required
 		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })
-		if at >= 0 && len(names) == 1 { // the label selects everything
+		if at >= 0 && len(names) == 1 { // the label selects the only entity of its kind, so it is redundant
 			if r.labels = slices.Delete(slices.Clone(r.labels), at, at+1); implied(r) {
 				return true
 			}

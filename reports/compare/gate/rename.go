@@ -7,38 +7,39 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// renames maps the names in a stored scenario to those in a current one. Its keys are the labels of
-// metrics: topic, producer, group, cluster, service and caller.
-type renames map[string]nameMap
+// renameTable maps the names in a stored scenario to those in a current one. It is keyed by metric
+// label: topic, producer, group, cluster, service and caller.
+type renameTable map[string]nameMap
 
-type rename struct{ was, is string }
+type namePair struct{ oldName, newName string }
 
-// A nameMap holds the matched names of one kind, including those that did not change.
+// A nameMap holds the matched old and new names of one kind of entity, including names that did not
+// change.
 type nameMap struct {
-	pairs               []rename // the most certain first
+	pairs               []namePair // ordered from the most certain match to the least
 	successors, origins map[string][]string
 }
 
 func newNameMap(before, after []string, pairs []guarantee.Pair) nameMap {
 	m := nameMap{successors: map[string][]string{}, origins: map[string][]string{}}
-	seen := map[rename]bool{}
+	seen := map[namePair]bool{}
 	for _, p := range pairs {
-		if r := (rename{before[p.Before], after[p.After]}); !seen[r] {
+		if r := (namePair{before[p.Before], after[p.After]}); !seen[r] {
 			seen[r] = true
 			m.pairs = append(m.pairs, r)
-			m.successors[r.was], m.origins[r.is] = append(m.successors[r.was], r.is), append(m.origins[r.is], r.was)
+			m.successors[r.oldName], m.origins[r.newName] = append(m.successors[r.oldName], r.newName), append(m.origins[r.newName], r.oldName)
 		}
 	}
 	return m
 }
 
-func renamesOf(l *link) renames {
+func renamesOf(l *scenarioLink) renameTable {
 	before, after := l.from.spec, l.to.spec
 	var clusters []guarantee.Pair
 	for _, t := range l.topics {
 		clusters = append(clusters, guarantee.Pair{Before: before.Topics[t.Before].Cluster, After: after.Topics[t.After].Cluster})
 	}
-	out := renames{}
+	out := renameTable{}
 	add := func(kind string, pairs []guarantee.Pair) {
 		out[kind] = newNameMap(namesOf(before, kind), namesOf(after, kind), pairs)
 	}
@@ -52,10 +53,10 @@ func renamesOf(l *link) renames {
 	return out
 }
 
-// pairByNameThenOrder pairs equal names, and the remaining ones in their order.
+// pairByNameThenOrder pairs identical names first, and then pairs the remaining names by position.
 func pairByNameThenOrder(before, after []string) []guarantee.Pair {
 	var pairs []guarantee.Pair
-	added := without(after, before)
+	added := namesExcept(after, before)
 	for i, name := range before {
 		if !slices.Contains(after, name) && len(added) > 0 {
 			name, added = added[0], added[1:]
@@ -67,26 +68,26 @@ func pairByNameThenOrder(before, after []string) []guarantee.Pair {
 	return pairs
 }
 
-// nameFields returns pointers to the names of one kind in a scenario.
+// nameFields returns pointers to the names of all entities of one kind in a scenario.
 func nameFields(s *scenario.Spec, kind string) []*string {
 	switch kind {
 	case "topic":
-		return fields(s.Topics, func(t *scenario.Topic) *string { return &t.Name })
+		return fieldPointers(s.Topics, func(t *scenario.Topic) *string { return &t.Name })
 	case "producer":
-		return fields(s.Producers, func(p *scenario.Producer) *string { return &p.Name })
+		return fieldPointers(s.Producers, func(p *scenario.Producer) *string { return &p.Name })
 	case "group":
-		return fields(s.Groups, func(g *scenario.Group) *string { return &g.Name })
+		return fieldPointers(s.Groups, func(g *scenario.Group) *string { return &g.Name })
 	case "cluster":
-		return fields(s.Clusters, func(c *scenario.Cluster) *string { return &c.Name })
+		return fieldPointers(s.Clusters, func(c *scenario.Cluster) *string { return &c.Name })
 	case "service":
-		return fields(s.Services, func(v *scenario.Service) *string { return &v.Name })
+		return fieldPointers(s.Services, func(v *scenario.Service) *string { return &v.Name })
 	case "caller":
-		return fields(s.Requests, func(r *scenario.Requests) *string { return &r.Name })
+		return fieldPointers(s.Requests, func(r *scenario.RequestSource) *string { return &r.Name })
 	}
 	return nil
 }
 
-func fields[T any](all []T, field func(*T) *string) []*string {
+func fieldPointers[T any](all []T, field func(*T) *string) []*string {
 	out := make([]*string, len(all))
 	for i := range all {
 		out[i] = field(&all[i])
@@ -102,24 +103,25 @@ func namesOf(s *scenario.Spec, kind string) []string {
 	return names
 }
 
-// current returns the name that a stored one has in an aligned scenario. Distinct names stay distinct.
-func (m nameMap) current(was string) string {
-	for _, is := range m.successors[was] {
-		if m.origins[is][0] == was {
-			return is
+// currentName translates a name in the stored scenario to its name in the current one. Distinct
+// names stay distinct.
+func (m nameMap) currentName(oldName string) string {
+	for _, newName := range m.successors[oldName] {
+		if m.origins[newName][0] == oldName {
+			return newName
 		}
 	}
-	if len(m.origins[was]) > 0 { // another one has taken its name
-		return was + "~"
+	if len(m.origins[oldName]) > 0 { // another entity now uses this name
+		return oldName + "~"
 	}
-	return was
+	return oldName
 }
 
-// Align returns a copy of a stored scenario under the names that the current scenario uses, and
-// reports whether any name changed. Random streams, replica placement and group coordinators all
-// derive from names, so without this a mere rename would change the figures.
+// Align returns a copy of a stored scenario that uses the current scenario's names, and reports
+// whether any name changed. Random streams, replica placement and group coordinators all derive
+// from names, so without this a mere rename would change the figures.
 //
-// An objective that the current scenario has in an equivalent form takes that form's text, so that
+// An objective that is equivalent to one in the current scenario takes the current wording, so that
 // a known failure is recognized.
 func (c *Change) Align(before, now *scenario.Spec) (aligned *scenario.Spec, renamed bool) {
 	s := *before
@@ -127,31 +129,31 @@ func (c *Change) Align(before, now *scenario.Spec) (aligned *scenario.Spec, rena
 	s.Clusters, s.Services, s.Requests = slices.Clone(s.Clusters), slices.Clone(s.Services), slices.Clone(s.Requests)
 	for _, kind := range append(entityKinds(), "cluster", "service", "caller") {
 		for _, name := range nameFields(&s, kind) {
-			is := c.names[kind].current(*name)
-			renamed, *name = renamed || is != *name, is
+			current := c.renames[kind].currentName(*name)
+			renamed, *name = renamed || current != *name, current
 		}
 	}
 	for i := range s.Groups {
 		if g := &s.Groups[i]; g.Writer != nil {
-			writer := *g.Writer
-			writer.Name, g.Writer = g.Name, &writer
+			producer := *g.Writer
+			producer.Name, g.Writer = g.Name, &producer
 		}
 	}
 	s.Objectives = slices.Clone(s.Objectives)
 	for i := range s.Objectives {
 		o := &s.Objectives[i]
-		was := conditionOf(o).renamed(c.names)
+		was := conditionOf(o).withRenames(c.renames)
 		if o.Alert == nil {
 			o.Metric = was.metricWithLabels()
 		}
 		for k := range now.Objectives {
-			if is := conditionOf(&now.Objectives[k]); is.implies(was) && was.implies(is) {
+			if current := conditionOf(&now.Objectives[k]); current.implies(was) && was.implies(current) {
 				o.Expression = now.Objectives[k].Expression
 			}
 		}
 	}
 	if renamed {
-		s.SHA256 += "/" + now.SHA256 // caches are keyed by the hash
+		s.SHA256 += "/" + now.SHA256 // change the hash, because caches are keyed by it
 	}
 	return &s, renamed
 }

@@ -13,80 +13,83 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// A clock is what people's clocks show when the run begins. What has the times of
-// Prometheus, which are of UTC, is brought to it.
-type clock struct {
-	begins timeseries.Moment
-	known  bool          // a trace or the user says when that is; else it is midnight
-	ahead  time.Duration // of UTC
-	told   bool          // the user says so
-	unsure bool          // it matters, and nobody knows it
-	utc    bool          // all times are of UTC, and so is the clock
+// A runClock maps timestamps to the local time of the simulated run. Prometheus timestamps, which
+// are in UTC, are converted to that local time.
+type runClock struct {
+	start             timeseries.ClockTime
+	hasStart          bool          // a trace or the user gave the start time; otherwise midnight is assumed
+	utcOffset         time.Duration // how far local time is ahead of UTC
+	hasUserOffset     bool          // the user specified the UTC offset
+	isOffsetAmbiguous bool          // the UTC offset is needed but could not be inferred
+	isUTC             bool          // all timestamps and the local time are in UTC
 }
 
-// clockOf is that of a run whose traffic says what the clock shows at its beginning, if it
-// does, and of which the user says that, if he does.
-func clockOf(trace, user string) clock {
-	begins, err := timeseries.ParseMoment(trace)
-	told, errTold := timeseries.ParseMoment(user)
-	if errTold != nil {
-		return clock{begins: begins, known: err == nil}
+// newRunClock returns the clock of a run, given the start times from its traffic trace and from the
+// user. Either may be empty, and the user's takes precedence.
+func newRunClock(trace, user string) runClock {
+	traceStart, err := timeseries.ParseClockTime(trace)
+	userStart, userErr := timeseries.ParseClockTime(user)
+	if userErr != nil {
+		return runClock{start: traceStart, hasStart: err == nil}
 	}
-	if told.Date == 0 {
-		told.Date = begins.Date
+	if userStart.Date == 0 {
+		userStart.Date = traceStart.Date
 	}
-	return clock{begins: told, known: true, ahead: told.Ahead, told: told.Zoned}
+	return runClock{start: userStart, hasStart: true, utcOffset: userStart.UTCOffset, hasUserOffset: userStart.HasZone}
 }
 
-// shown is what this clock shows at a moment: since 1970 if that has a date, else since a
-// midnight.
-func (c *clock) shown(m timeseries.Moment) time.Duration {
-	at := m.Date + m.OfDay
-	if m.Zoned {
-		at += c.ahead - m.Ahead
+// localTime returns m in the run's local time, measured from 1970 if m has a date and from midnight
+// otherwise.
+func (c *runClock) localTime(m timeseries.ClockTime) time.Duration {
+	at := m.Date + m.TimeOfDay
+	if m.HasZone {
+		at += c.utcOffset - m.UTCOffset
 	}
 	return at
 }
 
-// starts is the time of day at which the run begins.
-func (c *clock) starts() time.Duration { return ofDay(c.shown(c.begins)) }
+// startTimeOfDay returns the local time of day at which the run begins.
+func (c *runClock) startTimeOfDay() time.Duration { return timeOfDay(c.localTime(c.start)) }
 
-// ofDay is the time since the last midnight.
-func ofDay(at time.Duration) time.Duration { return (at%day + day) % day }
+// timeOfDay returns the time since the most recent midnight.
+func timeOfDay(at time.Duration) time.Duration { return (at%day + day) % day }
 
-// after is how long after the run's beginning the first time of a file is: by their dates if
-// the run has seen a good part of it, else by the time of day. folds says that what lies beyond
-// the run's end may stand for the same time of the day before.
-func (c *clock) after(t *timeseries.Times, end time.Duration) (by time.Duration, folds bool) {
-	if !t.Clock {
+// offsetOf returns the offset of a file's first timestamp from the start of the run. It uses dates
+// if the file and the run overlap by at least a quarter of the shorter one, and times of day
+// otherwise. If wraps is true, values from the next day may be used for the same time of day at the
+// start of the run.
+func (c *runClock) offsetOf(t *timeseries.Times, end time.Duration) (offset time.Duration, wraps bool) {
+	if !t.IsWallClock {
 		return 0, false
 	}
 	span := t.At[len(t.At)-1]
-	by = c.shown(t.Moment) - c.shown(c.begins)
-	if t.Date != 0 && c.begins.Date != 0 && min(end, by+span)-max(0, by) >= min(end, span)/4 {
-		return by, false
+	offset = c.localTime(t.ClockTime) - c.localTime(c.start)
+	if t.Date != 0 && c.start.Date != 0 && min(end, offset+span)-max(0, offset) >= min(end, span)/4 {
+		return offset, false
 	}
-	if by = ofDay(by); by > time.Hour && by-day+span >= end { // the next day is there as a whole
-		return by - day, false
+	if offset = timeOfDay(offset); offset > time.Hour && offset-day+span >= end { // the file's next day covers the whole run
+		return offset - day, false
 	}
-	return by, true
+	return offset, true
 }
 
-// place puts a column on the time of a run that lasts until end.
-func (c *clock) place(t *timeseries.Times, column *Column, end time.Duration) Column {
-	by, folds := c.after(t, end)
-	after := column.between(0, end, by)
-	if !folds {
+// alignColumn shifts a column onto the timeline of a run that lasts until end, and drops the values
+// outside the run.
+func (c *runClock) alignColumn(t *timeseries.Times, column *Column, end time.Duration) Column {
+	offset, wraps := c.offsetOf(t, end)
+	after := column.shiftAndClip(0, end, offset)
+	if !wraps {
 		return after
 	}
-	before := column.between(0, min(end, by-1), by-day)
-	return before.then(after)
+	before := column.shiftAndClip(0, min(end, offset-1), offset-day)
+	return before.concat(after)
 }
 
-// zones are how far clocks may be ahead of UTC, in minutes beyond whole hours.
+// utcOffsets returns the UTC offsets that time zones use: all whole hours, plus the offsets with
+// extra minutes.
 //
 // Source: the time zone database (iana.org/time-zones).
-func zones() []time.Duration {
+func utcOffsets() []time.Duration {
 	var all []time.Duration
 	for hours := -12; hours <= 14; hours++ {
 		all = append(all, time.Duration(hours)*time.Hour)
@@ -97,120 +100,121 @@ func zones() []time.Duration {
 	return all
 }
 
-// findZone finds how far people's clocks are ahead of UTC, where some times have a zone and
-// others do not: so that the traffic that was measured fits that of the run, or as one of them says
-// that is no machine's. It returns what a reader has to know.
-func (c *clock) findZone(run *traffic, all []Measured) (doubt string) {
-	var zoned, others []string
-	var says time.Duration
-	add := func(m *timeseries.Moment, name string) {
-		if m.Zoned {
-			zoned, says = append(zoned, name), cmp.Or(says, m.Ahead)
+// inferUTCOffset determines the offset of local time from UTC when only some timestamps have a time
+// zone. It picks the offset at which the measured traffic best fits the run's traffic, or else a
+// non-UTC offset given in one of the timestamps. It returns a warning if the offset was guessed or
+// remains unknown.
+func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (warning string) {
+	var zoned, unzoned []string
+	var declaredOffset time.Duration
+	add := func(m *timeseries.ClockTime, name string) {
+		if m.HasZone {
+			zoned, declaredOffset = append(zoned, name), cmp.Or(declaredOffset, m.UTCOffset)
 		} else {
-			others = append(others, name)
+			unzoned = append(unzoned, name)
 		}
 	}
-	if c.known {
-		add(&c.begins, "the run")
+	if c.hasStart {
+		add(&c.start, "the run")
 	}
-	var fitting []*Measured // they have another clock than the run
+	var otherZone []*Measurements // files that have a time zone while the run has none, or vice versa
 	for i := range all {
-		if m := &all[i]; m.Times.Clock {
-			add(&m.Times.Moment, m.name())
-			if c.known && m.Times.Zoned != c.begins.Zoned {
-				fitting = append(fitting, m)
+		if m := &all[i]; m.Times.IsWallClock {
+			add(&m.Times.ClockTime, m.fileName())
+			if c.hasStart && m.Times.HasZone != c.start.HasZone {
+				otherZone = append(otherZone, m)
 			}
 		}
 	}
-	if !c.told {
-		c.ahead = says
+	if !c.hasUserOffset {
+		c.utcOffset = declaredOffset
 	}
-	c.utc = len(others) == 0 && c.ahead == 0
-	if c.told || len(zoned) == 0 || len(others) == 0 {
+	c.isUTC = len(unzoned) == 0 && c.utcOffset == 0
+	if c.hasUserOffset || len(zoned) == 0 || len(unzoned) == 0 {
 		return ""
 	}
-	best, is := bestFit(zones(), func(ahead time.Duration) float64 {
-		return run.misfit(&clock{begins: c.begins, known: true, ahead: ahead}, fitting)
+	best, isConfident := bestFit(utcOffsets(), func(utcOffset time.Duration) float64 {
+		return run.fitError(&runClock{start: c.start, hasStart: true, utcOffset: utcOffset}, otherZone)
 	})
 	switch {
-	case is && best != says:
-		c.ahead = best
+	case isConfident && best != declaredOffset:
+		c.utcOffset = best
 		return fmt.Sprintf("The times of %s are taken to be at %s, as the traffic of both fits then. If they are not, say when the run begins, as in --starts %s+01:00.",
-			list(others), zone(best), Clock(c.starts()))
-	case !is && says == 0:
-		c.unsure = true
+			joinNames(unzoned), formatUTCOffset(best), FormatTimeOfDay(c.startTimeOfDay()))
+	case !isConfident && declaredOffset == 0:
+		c.isOffsetAmbiguous = true
 		return fmt.Sprintf("The times of %s are in UTC, and those of %s may be hours ahead. Say when the run begins, and how far clocks are ahead of UTC then, as in --starts %s+02:00.",
-			list(zoned), list(others), Clock(c.starts()))
+			joinNames(zoned), joinNames(unzoned), FormatTimeOfDay(c.startTimeOfDay()))
 	}
 	return ""
 }
 
-// otherStart says so where the traffic of both would fit much better if the run began at another
-// time of day.
-func (c *clock) otherStart(run *traffic, all []Measured) (doubt string) {
-	if c.unsure { // which has been told
+// suggestStartTime returns a warning if the simulated and measured traffic would fit much better
+// with the run starting at another time of day. Otherwise it returns "".
+func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (warning string) {
+	if c.isOffsetAmbiguous { // inferUTCOffset has already warned about this
 		return ""
 	}
-	const quarter, least = 15 * time.Minute, 30 * time.Minute // no clocks differ by less
-	var clocked []*Measured
+	const quarter, minShift = 15 * time.Minute, 30 * time.Minute // time zones differ by at least 30 minutes
+	var clocked []*Measurements
 	for i := range all {
-		if all[i].Times.Clock {
+		if all[i].Times.IsWallClock {
 			clocked = append(clocked, &all[i])
 		}
 	}
-	later := func(by time.Duration) *clock {
-		there := *c
-		there.begins.Date, there.begins.OfDay = 0, c.begins.OfDay+by
-		return &there
+	later := func(offset time.Duration) *runClock {
+		shifted := *c
+		shifted.start.Date, shifted.start.TimeOfDay = 0, c.start.TimeOfDay+offset
+		return &shifted
 	}
 	best, lowest := time.Duration(0), math.Inf(1)
-	for by := least; by <= day-least; by += quarter {
-		if misfit := run.misfit(later(by), clocked); misfit < lowest {
-			best, lowest = by, misfit
+	for offset := minShift; offset <= day-minShift; offset += quarter {
+		if fitError := run.fitError(later(offset), clocked); fitError < lowest {
+			best, lowest = offset, fitError
 		}
 	}
-	now := run.misfit(c, clocked)
-	if now < 0.02*0.02 || !(lowest < now/4) {
+	currentError := run.fitError(c, clocked)
+	if currentError < 0.02*0.02 || !(lowest < currentError/4) {
 		return ""
 	}
-	begins := Clock(later(best).starts())
-	return fmt.Sprintf("The traffic of the run fits what was measured much better if the run begins at %s and not at %s. If it does, say --starts %s.", begins, Clock(c.starts()), begins)
+	begins := FormatTimeOfDay(later(best).startTimeOfDay())
+	return fmt.Sprintf("The traffic of the run fits what was measured much better if the run begins at %s and not at %s. If it does, say --starts %s.", begins, FormatTimeOfDay(c.startTimeOfDay()), begins)
 }
 
-// otherDay says so where another day is compared than that of the run's traffic, or the first of
-// several.
-func (c *clock) otherDay(m *Measured, end time.Duration) (doubt string) {
+// dayMismatchWarning returns a warning if the measurements are from a different date than the run's
+// traffic, or if only the first of several measured days is compared. Otherwise it returns "".
+func (c *runClock) dayMismatchWarning(m *Measurements, end time.Duration) (warning string) {
 	t := &m.Times
-	by, _ := c.after(t, end)
+	offset, _ := c.offsetOf(t, end)
 	date := func(at time.Duration) string { return time.Unix(0, int64(at)).UTC().Format(time.DateOnly) }
-	compared := c.shown(t.Moment) - min(by, 0)
-	switch left := t.At[len(t.At)-1] + by - end; {
-	case t.Date != 0 && c.begins.Date != 0 && date(compared) != date(c.shown(c.begins)):
-		return fmt.Sprintf("%s is of %s, and the traffic of the run of %s: the same times of day are compared.", m.name(), date(compared), date(c.shown(c.begins)))
-	case !t.Clock && left >= day:
-		return fmt.Sprintf("%s has more than the run, of which the first %s are compared.", m.name(), result.Quantity(end.Seconds(), "s"))
-	case t.Date != 0 && c.begins.Date == 0 && left >= day:
+	compared := c.localTime(t.ClockTime) - min(offset, 0)
+	switch left := t.At[len(t.At)-1] + offset - end; {
+	case t.Date != 0 && c.start.Date != 0 && date(compared) != date(c.localTime(c.start)):
+		return fmt.Sprintf("%s is of %s, and the traffic of the run of %s: the same times of day are compared.", m.fileName(), date(compared), date(c.localTime(c.start)))
+	case !t.IsWallClock && left >= day:
+		return fmt.Sprintf("%s has more than the run, of which the first %s are compared.", m.fileName(), result.FormatQuantity(end.Seconds(), "s"))
+	case t.Date != 0 && c.start.Date == 0 && left >= day:
 		return fmt.Sprintf("%s has several days, of which the first is compared, %s. For another say when the run begins, as in --starts '%s %s'.",
-			m.name(), date(compared), date(compared+day), Clock(c.starts()))
+			m.fileName(), date(compared), date(compared+day), FormatTimeOfDay(c.startTimeOfDay()))
 	}
 	return ""
 }
 
-// zone writes how far a clock is ahead of UTC's.
-func zone(ahead time.Duration) string {
+// formatUTCOffset formats an offset from UTC, such as "UTC+02:00".
+func formatUTCOffset(utcOffset time.Duration) string {
 	sign := '+'
-	if ahead < 0 {
-		sign, ahead = '-', -ahead
+	if utcOffset < 0 {
+		sign, utcOffset = '-', -utcOffset
 	}
-	return fmt.Sprintf("UTC%c%02d:%02d", sign, ahead/time.Hour, ahead%time.Hour/time.Minute)
+	return fmt.Sprintf("UTC%c%02d:%02d", sign, utcOffset/time.Hour, utcOffset%time.Hour/time.Minute)
 }
 
-// list writes names as a sentence has them.
-func list(names []string) string {
-	const most = 8
+// joinNames joins names into a phrase such as "a, b and c", abbreviating a long list.
+func joinNames(names []string) string {
+	const maxNames = 8
 	names = slices.Compact(names)
-	if more := len(names) - most; more > 1 {
-		names = append(slices.Clone(names[:most]), strconv.Itoa(more)+" more")
+	if more := len(names) - maxNames; more > 1 {
+		names = append(slices.Clone(names[:maxNames]), strconv.Itoa(more)+" more")
 	}
 	if len(names) < 2 {
 		return strings.Join(names, "")

@@ -7,34 +7,35 @@ import (
 	"time"
 )
 
-// A Column is one quantity at the times at which a file knows it.
+// A Column is the time series of one measured quantity in a file.
 type Column struct {
-	Kind Kind
-	Of   string // the consumer group that it is of; "" for all together
+	Kind  Kind
+	Group string // consumer group; "" for all groups combined
 	curve
-	gap  []bool        // of each value: nothing is known of the time since the one before
-	step time.Duration // between two values, as a rule
+	gapBefore []bool        // per value: monitoring was down since the previous value
+	step      time.Duration // median interval between consecutive values
 }
 
-// newColumn leaves out what is not known. Exporters write -1 for the lag where a group has never
-// committed (Amazon Managed Service for Prometheus, "Consumer-group metrics").
-func newColumn(kind Kind, of string, at []time.Duration, values []float64) Column {
-	c := Column{Kind: kind, Of: of}
+// newColumn builds a column, dropping negative and NaN values as unknown. Exporters report a lag of
+// -1 for a group that has never committed (Amazon Managed Service for Prometheus, "Consumer-group
+// metrics").
+func newColumn(kind Kind, group string, at []time.Duration, values []float64) Column {
+	c := Column{Kind: kind, Group: group}
 	for i, value := range values {
 		if value >= 0 {
-			c.at, c.values = append(c.at, at[i]), append(c.values, value)
+			c.times, c.values = append(c.times, at[i]), append(c.values, value)
 		}
 	}
-	c.regard()
+	c.detectStepAndGaps()
 	return c
 }
 
-// regard finds out how far values are apart.
-func (c *Column) regard() {
-	c.gap = gaps(c.at)
-	steps := make([]time.Duration, 0, len(c.at))
-	for i := 1; i < len(c.at); i++ {
-		steps = append(steps, c.at[i]-c.at[i-1])
+// detectStepAndGaps computes the column's median sampling interval and marks its gaps.
+func (c *Column) detectStepAndGaps() {
+	c.gapBefore = detectGaps(c.times)
+	steps := make([]time.Duration, 0, len(c.times))
+	for i := 1; i < len(c.times); i++ {
+		steps = append(steps, c.times[i]-c.times[i-1])
 	}
 	slices.Sort(steps)
 	if len(steps) > 0 {
@@ -42,91 +43,95 @@ func (c *Column) regard() {
 	}
 }
 
-// gaps says of each time whether monitoring was down before it: where values come regularly,
-// and this one more than three times as late. What a person has written down at any time has no gaps.
-func gaps(at []time.Duration) []bool {
-	const around = 3 // steps on each side that tell what is usual
+// detectGaps reports for each timestamp whether monitoring was down before it: nearby samples are
+// regularly spaced, and this one follows after more than three times the usual interval. Irregular
+// data, such as values recorded by hand, has no gaps.
+func detectGaps(at []time.Duration) []bool {
+	const windowRadius = 3 // intervals on each side that define the usual spacing
 	all := make([]bool, len(at))
 	for i := 1; i < len(at); i++ {
-		var near []time.Duration
-		for k := max(1, i-around); k <= min(len(at)-1, i+around); k++ {
+		var nearbySteps []time.Duration
+		for k := max(1, i-windowRadius); k <= min(len(at)-1, i+windowRadius); k++ {
 			if k != i {
-				near = append(near, at[k]-at[k-1])
+				nearbySteps = append(nearbySteps, at[k]-at[k-1])
 			}
 		}
-		slices.Sort(near)
-		// The shortest and the longest may be odd themselves.
-		odd := len(near) / (2 * around)
-		all[i] = len(near) >= around && at[i]-at[i-1] > 3*near[len(near)/2] && near[len(near)-1-odd] <= 3*near[odd]/2
+		slices.Sort(nearbySteps)
+		// Ignore the shortest and the longest nearby interval, which may be outliers themselves.
+		outliers := len(nearbySteps) / (2 * windowRadius)
+		all[i] = len(nearbySteps) >= windowRadius && at[i]-at[i-1] > 3*nearbySteps[len(nearbySteps)/2] && nearbySteps[len(nearbySteps)-1-outliers] <= 3*nearbySteps[outliers]/2
 	}
 	return all
 }
 
-// between are the values from one time to another, later than in the file by some time.
-func (c *Column) between(from, to, by time.Duration) Column {
-	first := sort.Search(len(c.at), func(i int) bool { return c.at[i]+by >= from })
-	end := max(first, sort.Search(len(c.at), func(i int) bool { return c.at[i]+by > to }))
-	cut := *c
-	cut.at, cut.values, cut.gap = slices.Clone(c.at[first:end]), c.values[first:end], c.gap[first:end]
-	for i := range cut.at {
-		cut.at[i] += by
+// shiftAndClip returns a copy of the column with offset added to its times, keeping only the values
+// that then fall between from and to.
+func (c *Column) shiftAndClip(from, to, offset time.Duration) Column {
+	first := sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset >= from })
+	end := max(first, sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset > to }))
+	clipped := *c
+	clipped.times, clipped.values, clipped.gapBefore = slices.Clone(c.times[first:end]), c.values[first:end], c.gapBefore[first:end]
+	for i := range clipped.times {
+		clipped.times[i] += offset
 	}
-	return cut
+	return clipped
 }
 
-// then is this column and what another has later.
-func (c *Column) then(later Column) Column {
+// concat returns a column with the values of c followed by those of later.
+func (c *Column) concat(later Column) Column {
 	joined := later
-	joined.at = slices.Concat(c.at, later.at)
+	joined.times = slices.Concat(c.times, later.times)
 	joined.values = slices.Concat(c.values, later.values)
-	joined.gap = slices.Concat(c.gap, later.gap)
-	if first := len(c.at); first > 0 && first < len(joined.at) {
-		joined.gap[first] = joined.at[first]-joined.at[first-1] > 3*joined.step
+	joined.gapBefore = slices.Concat(c.gapBefore, later.gapBefore)
+	if first := len(c.times); first > 0 && first < len(joined.times) {
+		joined.gapBefore[first] = joined.times[first]-joined.times[first-1] > 3*joined.step
 	}
 	return joined
 }
 
-// value is that at an instant; NaN in a gap.
-func (c *Column) value(at time.Duration) float64 {
-	i, exact := slices.BinarySearch(c.at, at)
+// valueAt returns the column's value at the given time, or NaN within a gap or outside the column's
+// range.
+func (c *Column) valueAt(at time.Duration) float64 {
+	i, exact := slices.BinarySearch(c.times, at)
 	switch {
 	case exact:
 		return c.values[i]
-	case i == 0 || i == len(c.at) || c.gap[i]:
+	case i == 0 || i == len(c.times) || c.gapBefore[i]:
 		return math.NaN()
 	}
-	return c.before(i, at)
+	return c.interpolate(i, at)
 }
 
-// inSteps are the means of each step of a run's grid, as the run counts what comes in.
-func (c *Column) inSteps(step time.Duration) Column {
+// downsample averages the column's values over each step of the run's sampling grid, which is how
+// the run measures incoming traffic.
+func (c *Column) downsample(step time.Duration) Column {
 	means := *c
-	means.curve = curve{steps: true}
+	means.curve = curve{isStepwise: true}
 	sum, count := 0.0, 0
 	for i, value := range c.values {
 		sum, count = sum+value, count+1
-		ends := (c.at[i] + step - 1).Truncate(step)
-		if i+1 == len(c.at) || c.at[i+1] > ends {
-			means.at, means.values = append(means.at, ends), append(means.values, sum/float64(count))
+		ends := (c.times[i] + step - 1).Truncate(step)
+		if i+1 == len(c.times) || c.times[i+1] > ends {
+			means.times, means.values = append(means.times, ends), append(means.values, sum/float64(count))
 			sum, count = 0, 0
 		}
 	}
-	means.regard()
+	means.detectStepAndGaps()
 	return means
 }
 
-// spans are those of the column, as far as they lie between from and to.
-func (c *Column) spans(from, to time.Duration) []span {
-	var all []span
-	for i, at := range c.at {
-		if i == 0 || c.gap[i] {
-			all = append(all, span{at, at})
+// coveredSpans returns the gap-free periods of the column, clipped to the range from from to to.
+func (c *Column) coveredSpans(from, to time.Duration) []timeSpan {
+	var all []timeSpan
+	for i, at := range c.times {
+		if i == 0 || c.gapBefore[i] {
+			all = append(all, timeSpan{at, at})
 		}
 		all[len(all)-1].to = at
 	}
-	var inside []span
+	var inside []timeSpan
 	for _, s := range all {
-		if s = (span{max(s.from, from), min(s.to, to)}); s.from <= s.to {
+		if s = (timeSpan{max(s.from, from), min(s.to, to)}); s.from <= s.to {
 			inside = append(inside, s)
 		}
 	}

@@ -7,31 +7,31 @@ import (
 	"time"
 )
 
-// A curve has a value at some times.
+// A curve is a time series of values at increasing times.
 type curve struct {
-	at     []time.Duration
-	values []float64
-	steps  bool // each value is the mean since the one before; else a line leads from one to the next
+	times      []time.Duration
+	values     []float64
+	isStepwise bool // each value is the mean since the previous one; otherwise interpolate linearly
 }
 
-// before is the value at an instant before the i-th time.
-func (c *curve) before(i int, when time.Duration) float64 {
-	if c.steps {
+// interpolate returns the curve's value at a time between samples i-1 and i.
+func (c *curve) interpolate(i int, when time.Duration) float64 {
+	if c.isStepwise {
 		return c.values[i]
 	}
-	share := float64(when-c.at[i-1]) / float64(c.at[i]-c.at[i-1])
+	share := float64(when-c.times[i-1]) / float64(c.times[i]-c.times[i-1])
 	return c.values[i-1] + share*(c.values[i]-c.values[i-1])
 }
 
-// sampled is the curve at other times that lie within its own.
-func (c *curve) sampled(at []time.Duration) curve {
-	other := curve{at: at}
+// resample returns the curve evaluated at the given times, with NaN for times outside its range.
+func (c *curve) resample(at []time.Duration) curve {
+	other := curve{times: at}
 	for _, when := range at {
-		i, _ := slices.BinarySearch(c.at, when)
+		i, _ := slices.BinarySearch(c.times, when)
 		value := math.NaN()
-		if i < len(c.at) && (i > 0 || c.at[0] == when) {
-			if value = c.values[i]; c.at[i] != when {
-				value = c.before(i, when)
+		if i < len(c.times) && (i > 0 || c.times[0] == when) {
+			if value = c.values[i]; c.times[i] != when {
+				value = c.interpolate(i, when)
 			}
 		}
 		other.values = append(other.values, value)
@@ -39,29 +39,29 @@ func (c *curve) sampled(at []time.Duration) curve {
 	return other
 }
 
-// A span is a time without gaps.
-type span struct{ from, to time.Duration }
+// A timeSpan is a continuous period of time.
+type timeSpan struct{ from, to time.Duration }
 
-// A summary is what a curve comes to.
-type summary struct {
+// A curveSummary holds the integral, mean and peak of a curve.
+type curveSummary struct {
 	total, mean, peak float64
-	at                time.Duration // of the peak
+	peakTime          time.Duration
 }
 
-// steady says whether there is no peak to speak of.
-func (s *summary) steady() bool { return s.peak <= 1.01*s.mean }
+// isSteady reports whether the peak is within 1 % of the mean.
+func (s *curveSummary) isSteady() bool { return s.peak <= 1.01*s.mean }
 
-// over sums up what a curve has in some spans.
-func (c *curve) over(spans []span) summary {
-	s := summary{peak: math.Inf(-1)}
+// summarize returns the integral, time-weighted mean and peak of the curve within the given spans.
+func (c *curve) summarize(spans []timeSpan) curveSummary {
+	s := curveSummary{peak: math.Inf(-1)}
 	length := 0.0
 	for _, in := range spans {
 		before, last := in.from, math.NaN()
 		add := func(now time.Duration, value float64) {
 			if value > s.peak {
-				s.peak, s.at = value, now
+				s.peak, s.peakTime = value, now
 			}
-			if c.steps {
+			if c.isStepwise {
 				last = value
 			}
 			if area := (now - before).Seconds() * (value + last) / 2; !math.IsNaN(area) {
@@ -69,15 +69,15 @@ func (c *curve) over(spans []span) summary {
 			}
 			before, last = now, value
 		}
-		i := sort.Search(len(c.at), func(i int) bool { return c.at[i] >= in.from })
-		if i > 0 && i < len(c.at) && c.at[i] > in.from {
-			add(in.from, c.before(i, in.from))
+		i := sort.Search(len(c.times), func(i int) bool { return c.times[i] >= in.from })
+		if i > 0 && i < len(c.times) && c.times[i] > in.from {
+			add(in.from, c.interpolate(i, in.from))
 		}
-		for ; i < len(c.at) && c.at[i] <= in.to; i++ {
-			add(c.at[i], c.values[i])
+		for ; i < len(c.times) && c.times[i] <= in.to; i++ {
+			add(c.times[i], c.values[i])
 		}
-		if i > 0 && i < len(c.at) && c.at[i-1] < in.to {
-			add(in.to, c.before(i, in.to))
+		if i > 0 && i < len(c.times) && c.times[i-1] < in.to {
+			add(in.to, c.interpolate(i, in.to))
 		}
 	}
 	s.mean = s.total / length

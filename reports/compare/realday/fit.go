@@ -9,37 +9,39 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// traffic is what comes in during a run, which tells how its clock lies to that of a file.
-type traffic struct {
+// simulatedTraffic is the incoming record rate of a run. Its shape is used to align the run's clock
+// with a file's timestamps.
+type simulatedTraffic struct {
 	curve
-	end time.Duration // of the run
+	end time.Duration // duration of the run
 }
 
-func trafficOf(set *result.Set, end time.Duration) traffic {
-	return traffic{curveOf(set, Traffic, seriesOf(set, Traffic, "")), end}
+func simulatedTrafficOf(set *result.Set, end time.Duration) simulatedTraffic {
+	return simulatedTraffic{combineSeries(set, RecordRate, findSeries(set, RecordRate, "")), end}
 }
 
-// misfit is the mean square by which the form of the measured traffic differs from the run's,
-// whatever the size of both: 0 where they are the same, infinite where too little can be compared.
-func (t *traffic) misfit(c *clock, measured []*Measured) float64 {
-	const enough = 8 // values
+// fitError returns the mean squared difference between the shapes of the measured and simulated
+// traffic, ignoring their scale. It is 0 for identical shapes and infinite if they overlap too
+// little.
+func (t *simulatedTraffic) fitError(c *runClock, measured []*Measurements) float64 {
+	const minSamples = 8
 	sum, count := 0.0, 0
 	for _, m := range measured {
 		for i := range m.Columns {
-			if m.Columns[i].Kind.isGroups() {
+			if m.Columns[i].Kind.isPerGroup() {
 				continue
 			}
-			placed := c.place(&m.Times, &m.Columns[i], t.end)
-			var own, theirs []float64
-			for k, at := range t.at {
-				if value := placed.value(at); !math.IsNaN(value) {
-					own, theirs = append(own, t.values[k]), append(theirs, value)
+			aligned := c.alignColumn(&m.Times, &m.Columns[i], t.end)
+			var simulated, observed []float64
+			for k, at := range t.times {
+				if value := aligned.valueAt(at); !math.IsNaN(value) {
+					simulated, observed = append(simulated, t.values[k]), append(observed, value)
 				}
 			}
-			if 4*len(own) < len(t.at) || len(own) < enough {
+			if 4*len(simulated) < len(t.times) || len(simulated) < minSamples {
 				return math.Inf(1)
 			}
-			sum, count = sum+distance(own, theirs), count+1
+			sum, count = sum+normalizedMSE(simulated, observed), count+1
 		}
 	}
 	if count == 0 {
@@ -48,31 +50,32 @@ func (t *traffic) misfit(c *clock, measured []*Measured) float64 {
 	return sum / float64(count)
 }
 
-// distance is the mean square of the difference, each in shares of its mean.
-func distance(a, b []float64) float64 {
+// normalizedMSE returns the mean squared difference between a and b after dividing each by its own
+// mean.
+func normalizedMSE(a, b []float64) float64 {
 	meanA, meanB := stat.Mean(a, nil), stat.Mean(b, nil)
 	sum := 0.0
 	for i := range a {
-		by := a[i]/meanA - b[i]/meanB
-		sum += by * by
+		diff := a[i]/meanA - b[i]/meanB
+		sum += diff * diff
 	}
 	return sum / float64(len(a))
 }
 
-// bestFit finds the candidate with the least misfit. It is sure if all that are an hour or more
-// away fit less than half as well.
-func bestFit(candidates []time.Duration, misfit func(time.Duration) float64) (best time.Duration, sure bool) {
+// bestFit returns the candidate offset with the smallest error. It is confident if every candidate
+// at least an hour away has more than twice that error.
+func bestFit(candidates []time.Duration, errorAt func(time.Duration) float64) (best time.Duration, isConfident bool) {
 	all := make([]float64, len(candidates))
-	least := math.Inf(1)
+	minError := math.Inf(1)
 	for i, candidate := range candidates {
-		if all[i] = misfit(candidate); all[i] < least {
-			best, least = candidate, all[i]
+		if all[i] = errorAt(candidate); all[i] < minError {
+			best, minError = candidate, all[i]
 		}
 	}
 	for i, candidate := range candidates {
-		if (candidate-best).Abs() >= time.Hour && !(all[i] > 2*least) {
+		if (candidate-best).Abs() >= time.Hour && !(all[i] > 2*minError) {
 			return best, false
 		}
 	}
-	return best, !math.IsInf(least, 1)
+	return best, !math.IsInf(minError, 1)
 }

@@ -7,146 +7,151 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
-// Kind is a quantity that a day is compared by.
+// Kind identifies a quantity by which simulated and measured days are compared.
 type Kind uint8
 
-// The kinds.
+// The quantities that can be compared.
 const (
-	Traffic  Kind = iota + 1 // records a second that come in
-	Bytes                    // a second that come in
-	Lag                      // records
-	WorstLag                 // records, of the partition that has most
-	LagTime                  // seconds
+	RecordRate      Kind = iota + 1 // incoming records per second
+	ByteRate                        // incoming bytes per second
+	Lag                             // total consumer lag, in records
+	MaxPartitionLag                 // highest lag of any partition, in records
+	LagTime                         // consumer lag, in seconds
 	Members
 )
 
-// words are what a kind is called.
-type words struct {
-	metric string // of a result; also before the = of --with
-	short  string // the same, shorter
-	text   string // in a sentence
-	value  string // a single value of it
-	title  string // of a figure
-	unit   string
-	// heading is what stands in a table for it, for timeseries.Meant.
+// kindLabels holds the names used for a Kind on the command line and in reports.
+type kindLabels struct {
+	metric      string // metric name in a result; also accepted in --with NAME=FILE
+	shortName   string // abbreviation accepted in --with NAME=FILE
+	description string // name of the quantity within a sentence
+	valueName   string // name of a single value within a sentence
+	title       string // chart title
+	unit        string
+	// heading is a table column heading that timeseries.ParseHeading recognizes as this kind.
 	heading string
 }
 
-func (k Kind) words() words {
+func (k Kind) labels() kindLabels {
 	switch k {
-	case Traffic:
-		return words{"records.generated", "records", "records in", "rate of records in", "Records in, a second", "records/s", "records/s"}
-	case Bytes:
-		return words{"bytes", "bytes", "bytes in", "rate of bytes in", "Bytes in, a second", "bytes/s", "bytes/s"}
+	case RecordRate:
+		return kindLabels{"records.generated", "records", "records in", "rate of records in", "Records in, a second", "records/s", "records/s"}
+	case ByteRate:
+		return kindLabels{"bytes", "bytes", "bytes in", "rate of bytes in", "Bytes in, a second", "bytes/s", "bytes/s"}
 	case Lag:
-		return words{"lag.records", "lag", "lag", "lag", "Lag, in records", "records", "lag"}
-	case WorstLag:
+		return kindLabels{"lag.records", "lag", "lag", "lag", "Lag, in records", "records", "lag"}
+	case MaxPartitionLag:
 		const name = "lag of the worst partition"
-		return words{"lag.committed", "", name, name, "Lag of the worst partition, in records", "records", "records_lag_max"}
+		return kindLabels{"lag.committed", "", name, name, "Lag of the worst partition, in records", "records", "records_lag_max"}
 	case LagTime:
-		return words{"lag.time", "lag.time", "lag in time", "lag in time", "Lag, in time", "s", "lag (seconds)"}
+		return kindLabels{"lag.time", "lag.time", "lag in time", "lag in time", "Lag, in time", "s", "lag (seconds)"}
 	case Members:
-		return words{"consumers.members", "members", "members", "number of members", "Members", "members", "members"}
+		return kindLabels{"consumers.members", "members", "members", "number of members", "Members", "members", "members"}
 	}
-	return words{}
+	return kindLabels{}
 }
 
-// String is what a sentence calls it.
-func (k Kind) String() string { return k.words().text }
+// String returns the name of the kind for use in a sentence.
+func (k Kind) String() string { return k.labels().description }
 
-// Unit is that of its values.
-func (k Kind) Unit() string { return k.words().unit }
+// Unit returns the unit of the kind's values.
+func (k Kind) Unit() string { return k.labels().unit }
 
-// isGroups says whether a consumer group has it.
-func (k Kind) isGroups() bool { return k >= Lag }
+// isPerGroup reports whether the quantity belongs to a consumer group, as lag and member count do.
+func (k Kind) isPerGroup() bool { return k >= Lag }
 
-// isWorst says whether several partitions or groups have the highest value of one of them
-// together, and not the sum.
-func (k Kind) isWorst() bool { return k == WorstLag || k == LagTime }
+// aggregatesByMax reports whether the values of several partitions or groups are combined by taking
+// the maximum rather than the sum.
+func (k Kind) aggregatesByMax() bool { return k == MaxPartitionLag || k == LagTime }
 
-// subject is the kind without its unit: that of lag for a time too.
-func (k Kind) subject() Kind {
+// baseKind returns the kind regardless of unit: Lag for all kinds of lag, and RecordRate for both
+// traffic rates.
+func (k Kind) baseKind() Kind {
 	switch k {
-	case Bytes:
-		return Traffic
-	case LagTime, WorstLag:
+	case ByteRate:
+		return RecordRate
+	case LagTime, MaxPartitionLag:
 		return Lag
-	case Traffic, Lag, Members:
+	case RecordRate, Lag, Members:
 	}
 	return k
 }
 
-// in is the kind whose values have a unit, as cells may say: a lag of 45 s; 0 if there is none.
-func (k Kind) in(unit timeseries.Unit) Kind {
+// withUnit returns the variant of k that is measured in unit, or 0 if there is none. For example, a
+// lag column with cells such as "45 s" is LagTime.
+func (k Kind) withUnit(unit timeseries.Unit) Kind {
 	switch {
-	case k.Unit() == "s" && unit == timeseries.Seconds, k == Bytes && unit == timeseries.Bytes, k != LagTime && k != Bytes && unit == timeseries.Records:
+	case k.Unit() == "s" && unit == timeseries.Seconds, k == ByteRate && unit == timeseries.Bytes, k != LagTime && k != ByteRate && unit == timeseries.Records:
 		return k
 	case k == Lag && unit == timeseries.Seconds:
 		return LagTime
-	case k == Traffic && unit == timeseries.Bytes:
-		return Bytes
+	case k == RecordRate && unit == timeseries.Bytes:
+		return ByteRate
 	}
 	return 0
 }
 
-// kinds are all of them.
-func kinds() []Kind { return []Kind{Traffic, Bytes, Lag, WorstLag, LagTime, Members} }
+func allKinds() []Kind { return []Kind{RecordRate, ByteRate, Lag, MaxPartitionLag, LagTime, Members} }
 
-// Names are what --with may call a file's quantity.
-func Names() string {
+// KindPrefixes lists, for help and error messages, the NAME= prefixes by which --with can declare a
+// file's quantity.
+func KindPrefixes() string {
 	var names []string
-	for _, k := range kinds() {
-		if name := k.words().short; name != "" {
+	for _, k := range allKinds() {
+		if name := k.labels().shortName; name != "" {
 			names = append(names, name+"=")
 		}
 	}
 	return strings.Join(names[:len(names)-1], ", ") + " or " + names[len(names)-1]
 }
 
-// Named cuts what a file is said to hold off an argument such as lag=FILE; 0 where nothing is
-// said. The names are those of a result's metrics, whole or short.
-func Named(argument string) (Kind, string) {
+// CutKindPrefix splits an argument such as lag=FILE into the kind and the path. The prefix is a
+// result's metric name or its abbreviation. Without a known prefix, it returns 0 and the whole
+// argument.
+func CutKindPrefix(argument string) (Kind, string) {
 	name, path, _ := strings.Cut(argument, "=")
 	name = strings.ReplaceAll(strings.ToLower(name), "_", ".")
-	for _, k := range kinds() {
-		if w := k.words(); path != "" && (name == w.metric || name == w.short) {
+	for _, k := range allKinds() {
+		if w := k.labels(); path != "" && (name == w.metric || name == w.shortName) {
 			return k, path
 		}
 	}
 	return 0, argument
 }
 
-// kindOf is what a column or a series is about; 0 for what no day is compared by. Where its name is
-// no metric's of a known exporter, its words say that.
+// kindFromHeading returns the quantity that a column heading or series name describes, or 0 if it
+// cannot be compared. A name that is not a metric of a known exporter is classified by its
+// keywords.
 //
-// records-lag-max is the lag of a client's worst partition, or that of each (FetchMetricsRegistry.java).
-func kindOf(heading string) Kind {
+// records-lag-max is the highest lag among a client's partitions or, with a partition label, the
+// lag of that partition (FetchMetricsRegistry.java).
+func kindFromHeading(heading string) Kind {
 	name, labels, _ := strings.Cut(heading, "{")
 	if squashed := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name)); strings.HasSuffix(squashed, "recordslagmax") && !strings.Contains(labels, "partition=") {
-		return WorstLag
+		return MaxPartitionLag
 	}
 	switch parse.LagMetric(name) {
 	case "total_lag":
 		return Lag
 	case "max_lag":
-		return WorstLag
+		return MaxPartitionLag
 	case "lag_time":
 		return LagTime
 	}
-	return kindByWords(name)
+	return kindFromKeywords(name)
 }
 
-func kindByWords(name string) Kind {
-	switch m := timeseries.Meant(name); {
-	case m.Of == timeseries.In && m.Unit == timeseries.Records:
-		return Traffic
-	case m.Of == timeseries.In && m.Unit == timeseries.Bytes:
-		return Bytes
-	case m.Of == timeseries.Lag && m.Unit == timeseries.Records:
+func kindFromKeywords(name string) Kind {
+	switch m := timeseries.ParseHeading(name); {
+	case m.Subject == timeseries.Ingress && m.Unit == timeseries.Records:
+		return RecordRate
+	case m.Subject == timeseries.Ingress && m.Unit == timeseries.Bytes:
+		return ByteRate
+	case m.Subject == timeseries.Lag && m.Unit == timeseries.Records:
 		return Lag
-	case m.Of == timeseries.Lag && m.Unit == timeseries.Seconds:
+	case m.Subject == timeseries.Lag && m.Unit == timeseries.Seconds:
 		return LagTime
-	case m.Of == timeseries.Members:
+	case m.Subject == timeseries.Members:
 		return Members
 	}
 	return 0

@@ -1,5 +1,5 @@
-// Package realday compares a simulated day with a measured one: the same times of both, line
-// by line.
+// Package realday compares a simulated day with measurements from a real cluster. It aligns both in
+// time and compares them series by series.
 package realday
 
 import (
@@ -15,120 +15,123 @@ import (
 
 const day = 24 * time.Hour
 
-// A Day is both on the time of the simulated run.
-type Day struct {
-	Scenario     string
-	Sources      []string // names of the files that were measured
-	Origin       result.Origin
-	Replications int
-	Clock        bool          // what was measured has times of day
-	UTC          bool          // and these are of UTC
-	Starts       time.Duration // what the clock says when the run begins
-	From, To     time.Duration // of the run, that both have
-	Faults       []result.Fault
-	Lines        []Line
-	Doubts       []string // what may be meant otherwise, and what is left out: to be read first
-	Notes        []string // how the files were read
+// A Comparison holds simulated and measured time series, aligned on the timeline of the simulated
+// run.
+type Comparison struct {
+	Scenario       string
+	Sources        []string // names of the files with the measurements
+	Origin         result.Origin
+	Replications   int
+	HasTimeOfDay   bool          // the measurements carry times of day
+	IsUTC          bool          // times of day are in UTC
+	StartTimeOfDay time.Duration // time of day at which the run begins
+	From, To       time.Duration // period covered by both, as offsets into the run
+	Faults         []result.Fault
+	Series         []Series
+	Warnings       []string // ambiguities and omitted data, shown before the results
+	Notes          []string // explanations of how the files were interpreted
 }
 
-// A Line is one quantity of both, at the instants of the run's grid; NaN where there is
-// no value.
-type Line struct {
+// A Series holds the simulated and measured values of one quantity at the run's sample times.
+// Missing values are NaN.
+type Series struct {
 	Kind      Kind
-	Of        string // the group that it is of; "" for all together
-	At        []time.Duration
-	Simulated []float64 // means over replications; nil if the run has no such line
-	Low, High []float64 // over replications; nil where these are not known
+	Group     string // consumer group; "" for all groups combined
+	Times     []time.Duration
+	Simulated []float64 // mean over replications; nil if the run lacks this series
+	Low, High []float64 // minimum and maximum over replications; nil if unknown
 	Measured  []float64
 	Rows      []Row
 }
 
-// A Row is a number of both.
+// A Row holds the simulated and measured values of one summary statistic.
 type Row struct {
-	What                    What
+	Statistic               Statistic
 	Simulated, Measured     float64
-	SimulatedAt, MeasuredAt time.Duration // of a peak, since the run began
+	SimulatedAt, MeasuredAt time.Duration // time of the peak, as an offset into the run
 }
 
-// What a row is about.
-type What uint8
+// Statistic identifies the summary statistic in a Row.
+type Statistic uint8
 
-// What is compared of a line.
+// The statistics by which a series is compared.
 const (
-	Total   What = iota + 1 // everything that came
-	Peak                    // the highest value, and when
-	Average                 // over time
+	Total   Statistic = iota + 1 // integral of a rate over the compared period
+	Peak                         // highest value, with its time
+	Average                      // time-weighted mean
 )
 
-// CheckStart says what is wrong with a time at which a run is said to begin.
-func CheckStart(starts string) error {
-	_, err := timeseries.ParseMoment(starts)
+// ValidateStartTime returns an error if starts is neither empty nor a valid start time for a run.
+func ValidateStartTime(starts string) error {
+	_, err := timeseries.ParseClockTime(starts)
 	if starts == "" {
 		return nil
 	}
 	return err
 }
 
-// Compare compares a result with what was measured. starts is when the run begins, if the user
-// says it; if it is "" the run's own traffic tells or, if that has no clock, it begins at midnight.
-func Compare(set *result.Set, measured []Measured, starts string) (*Day, error) {
-	d := &Day{
+// Compare compares a simulated result with measurements. The starts argument is the user's start
+// time for the run. If it is empty, the start time comes from the run's traffic trace, or is
+// midnight if the trace has no times of day.
+func Compare(set *result.Set, measured []Measurements, starts string) (*Comparison, error) {
+	d := &Comparison{
 		Scenario: set.Scenario, Origin: set.Origin, Replications: set.Replications, To: set.About.Duration,
-		Faults: set.About.Faults, Doubts: slices.Clone(set.About.Doubts),
+		Faults: set.About.Faults, Warnings: slices.Clone(set.About.Doubts),
 	}
 	if d.To == 0 {
 		d.To = set.Grid.Start + time.Duration(set.Grid.Count)*set.Grid.Step
 	}
-	c := clockOf(set.About.Begins, starts)
-	t := trafficOf(set, d.To)
-	d.doubt(c.findZone(&t, measured))
-	d.Starts, d.UTC = c.starts(), c.utc
-	columns, err := d.place(&c, set.Grid.Step, measured)
+	c := newRunClock(set.About.Begins, starts)
+	t := simulatedTrafficOf(set, d.To)
+	d.addWarning(c.inferUTCOffset(&t, measured))
+	d.StartTimeOfDay, d.IsUTC = c.startTimeOfDay(), c.isUTC
+	columns, err := d.alignColumns(&c, set.Grid.Step, measured)
 	if err != nil {
 		return nil, err
 	}
-	d.doubt(c.otherStart(&t, measured))
-	d.tellOfGaps(columns)
+	d.addWarning(c.suggestStartTime(&t, measured))
+	d.warnOfGaps(columns)
 	slices.SortStableFunc(columns, func(a, b Column) int { return int(a.Kind) - int(b.Kind) })
 	for i := range columns {
-		d.Lines = append(d.Lines, d.line(set, &columns[i]))
+		d.Series = append(d.Series, d.compareColumn(set, &columns[i]))
 	}
 	return d, nil
 }
 
-// doubt notes what has to be read first, once.
-func (d *Day) doubt(words string) {
-	if words != "" && !slices.Contains(d.Doubts, words) {
-		d.Doubts = append(d.Doubts, words)
+// addWarning adds a warning unless it is empty or already present.
+func (d *Comparison) addWarning(message string) {
+	if message != "" && !slices.Contains(d.Warnings, message) {
+		d.Warnings = append(d.Warnings, message)
 	}
 }
 
-// place puts all columns on the time of the run, and finds the time that they have in common.
-func (d *Day) place(c *clock, step time.Duration, measured []Measured) ([]Column, error) {
+// alignColumns shifts all measured columns onto the run's timeline, and narrows d.From and d.To to
+// the period that they all cover.
+func (d *Comparison) alignColumns(c *runClock, step time.Duration, measured []Measurements) ([]Column, error) {
 	var columns []Column
 	end := d.To
 	for i := range measured {
 		m := &measured[i]
-		d.Sources = append(d.Sources, m.name())
-		d.Clock = d.Clock || m.Times.Clock
+		d.Sources = append(d.Sources, m.fileName())
+		d.HasTimeOfDay = d.HasTimeOfDay || m.Times.IsWallClock
 		d.Notes = append(d.Notes, m.Notes...)
-		for _, words := range m.Doubts {
-			d.doubt(words)
+		for _, message := range m.Warnings {
+			d.addWarning(message)
 		}
-		d.doubt(c.otherDay(m, end))
+		d.addWarning(c.dayMismatchWarning(m, end))
 		for k := range m.Columns {
-			column := c.place(&m.Times, &m.Columns[k], end)
-			if len(m.Columns[k].at) < 2 {
-				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.Source, result.Counted(len(m.Columns[k].at), "value"), column.Kind)
+			column := c.alignColumn(&m.Times, &m.Columns[k], end)
+			if len(m.Columns[k].times) < 2 {
+				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.Source, result.Plural(len(m.Columns[k].times), "value"), column.Kind)
 			}
-			if len(column.at) < 2 {
-				return nil, d.apart(m, end)
+			if len(column.times) < 2 {
+				return nil, d.noOverlapError(m, end)
 			}
-			if !column.Kind.isGroups() && 2*column.step <= step { // single seconds have higher peaks than minutes
-				column = column.inSteps(step)
-				d.Notes = append(d.Notes, fmt.Sprintf("Rates are means of %s, as the run has them", result.Quantity(step.Seconds(), "s")))
+			if !column.Kind.isPerGroup() && 2*column.step <= step { // average finer samples, which would show higher peaks than the run
+				column = column.downsample(step)
+				d.Notes = append(d.Notes, fmt.Sprintf("Rates are means of %s, as the run has them", result.FormatQuantity(step.Seconds(), "s")))
 			}
-			d.From, d.To = max(d.From, column.at[0]), min(d.To, column.at[len(column.at)-1])
+			d.From, d.To = max(d.From, column.times[0]), min(d.To, column.times[len(column.times)-1])
 			columns = append(columns, column)
 		}
 	}
@@ -136,72 +139,75 @@ func (d *Day) place(c *clock, step time.Duration, measured []Measured) ([]Column
 	case len(columns) == 0:
 		return nil, errors.New("nothing was measured that a run can be compared with")
 	case d.To-d.From < 2*step:
-		return nil, d.apart(&measured[0], end)
+		return nil, d.noOverlapError(&measured[0], end)
 	}
 	return columns, nil
 }
 
-// apart says that the run and a file have no time in common.
-func (d *Day) apart(m *Measured, end time.Duration) error {
-	if !m.Times.Clock {
-		return fmt.Errorf("%s has less than two values within the %s of the run", m.Source, result.Quantity(end.Seconds(), "s"))
+// noOverlapError returns the error for a file whose measurements do not overlap the run in time.
+func (d *Comparison) noOverlapError(m *Measurements, end time.Duration) error {
+	if !m.Times.IsWallClock {
+		return fmt.Errorf("%s has less than two values within the %s of the run", m.Source, result.FormatQuantity(end.Seconds(), "s"))
 	}
 	example := ""
-	if m.Times.Zoned {
-		example = fmt.Sprintf(", as in --starts %s+02:00 where clocks are 2 h ahead of UTC", Clock(d.Starts))
+	if m.Times.HasZone {
+		example = fmt.Sprintf(", as in --starts %s+02:00 where clocks are 2 h ahead of UTC", FormatTimeOfDay(d.StartTimeOfDay))
 	}
 	return fmt.Errorf("%s begins at %s, and the run lasts from %s to %s: say with --starts at what time of day the run begins%s",
-		m.Source, m.Times.Moment.Clock(), Clock(d.Starts), Clock(d.Starts+end), example)
+		m.Source, m.Times.ClockTime.FormatTimeOfDay(), FormatTimeOfDay(d.StartTimeOfDay), FormatTimeOfDay(d.StartTimeOfDay+end), example)
 }
 
-// tellOfGaps says when monitoring was down, and what the files do not have of the run.
-func (d *Day) tellOfGaps(columns []Column) {
+// warnOfGaps warns about periods of the run for which the files have no measurements, such as
+// monitoring outages.
+func (d *Comparison) warnOfGaps(columns []Column) {
 	type gap struct {
 		when  string
 		kinds []string
 	}
 	var all []gap
 	for i := range columns {
-		spans := columns[i].spans(d.From, d.To)
+		spans := columns[i].coveredSpans(d.From, d.To)
 		if len(spans) < 2 {
 			continue
 		}
-		when := d.gapWords(spans)
-		same := slices.IndexFunc(all, func(g gap) bool { return g.when == when })
-		if same < 0 {
-			same, all = len(all), append(all, gap{when: when})
+		when := d.describeGaps(spans)
+		index := slices.IndexFunc(all, func(g gap) bool { return g.when == when })
+		if index < 0 {
+			index, all = len(all), append(all, gap{when: when})
 		}
-		all[same].kinds = append(all[same].kinds, columns[i].Kind.String())
+		all[index].kinds = append(all[index].kinds, columns[i].Kind.String())
 	}
 	for _, g := range all {
 		what := "No " + strings.Join(g.kinds, " and no ")
 		if len(g.kinds) == len(columns) {
 			what = "Nothing"
 		}
-		d.doubt(fmt.Sprintf("%s was measured %s. Both sides are compared without that time.", what, g.when))
+		d.addWarning(fmt.Sprintf("%s was measured %s. Both sides are compared without that time.", what, g.when))
 	}
 }
 
-// gapWords say when there was nothing between some spans.
-func (d *Day) gapWords(spans []span) string {
-	var together time.Duration
-	var longest span
+// describeGaps describes the gaps between consecutive spans. For several gaps it gives their count,
+// their total length and the longest one.
+func (d *Comparison) describeGaps(spans []timeSpan) string {
+	var total time.Duration
+	var longest timeSpan
 	for i := 1; i < len(spans); i++ {
-		gap := span{spans[i-1].to, spans[i].from}
-		together += gap.to - gap.from
+		gap := timeSpan{spans[i-1].to, spans[i].from}
+		total += gap.to - gap.from
 		if gap.to-gap.from > longest.to-longest.from {
 			longest = gap
 		}
 	}
-	words := "from " + d.When(longest.from) + " to " + d.When(longest.to)
+	message := "from " + d.FormatTime(longest.from) + " to " + d.FormatTime(longest.to)
 	if n := len(spans) - 1; n > 1 {
-		return fmt.Sprintf("at %d times, for %s together, the longest %s", n, result.Quantity(together.Seconds(), "s"), words)
+		return fmt.Sprintf("at %d times, for %s together, the longest %s", n, result.FormatQuantity(total.Seconds(), "s"), message)
 	}
-	return words
+	return message
 }
 
-// Clock writes a time of day, or of a later one.
-func Clock(at time.Duration) string {
+// FormatTimeOfDay formats a time since midnight as HH:MM. A time after the first day gets a prefix
+// such as "day 2, ".
+func FormatTimeOfDay(at time.Duration) string {
 	at = at.Round(time.Minute)
 	text := fmt.Sprintf("%02d:%02d", at%day/time.Hour, at%time.Hour/time.Minute)
 	if days := at / day; days > 0 && at != day {

@@ -10,10 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// simulated is a day from midnight on: 1,000 records/s, twice as many from noon to six, and a
-// lag that rises to 6,000 at 12:30 and is gone at 13:00. begins is what its traffic says of the
-// clock.
-func simulated(begins string) *result.Set {
+// simulatedDay returns a 24-hour result that starts at midnight. Traffic is 1,000 records/s,
+// doubled from 12:00 to 18:00, and lag peaks at 6,000 at 12:30 and is gone by 13:00. The begins
+// argument is the start time from the run's traffic trace.
+func simulatedDay(begins string) *result.Set {
 	set := &result.Set{Header: result.Header{
 		Scenario: "day", Origin: result.Simulated,
 		Grid: result.Grid{Step: 15 * time.Minute, Count: 97}, About: result.About{Duration: day, Begins: begins, RecordSize: 100},
@@ -39,82 +39,84 @@ func simulated(begins string) *result.Set {
 	return set
 }
 
-// saved is a file with a row each five minutes, from a time on and for so long: what a form of
-// package time writes of it, then what was measured. by is how far the clock of the file is ahead of the
-// run's.
-func saved(form string, from time.Time, lasts, by time.Duration) string {
+// measuredCSV returns a CSV file with one row every five minutes, starting at from. Each row has a
+// timestamp in the given layout, followed by the measured values. The file's clock is ahead of the
+// run's by clockOffset.
+func measuredCSV(layout string, from time.Time, duration, clockOffset time.Duration) string {
 	text := "Time;Records in /s;Consumer lag;CPU;Members\r\n"
-	for at := from; !at.After(from.Add(lasts)); at = at.Add(5 * time.Minute) {
-		own := at.Add(-by)
-		rate, lag, members := reality(float64(own.Hour()) + float64(own.Minute())/60)
-		text += at.Format(form) + strings.ReplaceAll(fmt.Sprintf(";%.1f;%.1f;0.5;%g\r\n", rate, lag, members), ".", ",")
+	for at := from; !at.After(from.Add(duration)); at = at.Add(5 * time.Minute) {
+		runTime := at.Add(-clockOffset)
+		rate, lag, members := measuredValuesAt(float64(runTime.Hour()) + float64(runTime.Minute())/60)
+		text += at.Format(layout) + strings.ReplaceAll(fmt.Sprintf(";%.1f;%.1f;0.5;%g\r\n", rate, lag, members), ".", ",")
 	}
 	return text
 }
 
-func reality(ofDay float64) (rate, lag, members float64) {
+func measuredValuesAt(hour float64) (rate, lag, members float64) {
 	rate, members = 1000, 8
-	if ofDay > 12 && ofDay <= 18 {
+	if hour > 12 && hour <= 18 {
 		rate = 2000
 	}
-	if ofDay > 12.5 && ofDay < 13.5 { // half an hour later, and a quarter higher
-		lag = 7500 * (1 - math.Abs(ofDay-13)*2)
+	if hour > 12.5 && hour < 13.5 { // 30 min later and 25 % higher than the simulated peak
+		lag = 7500 * (1 - math.Abs(hour-13)*2)
 	}
 	return rate, lag, members
 }
 
-// compared compares the day with a file.
-func compared(t *testing.T, set *result.Set, text, starts string) *Day {
+// mustCompare compares a simulated day with the contents of a CSV file, and fails the test on
+// error.
+func mustCompare(t *testing.T, set *result.Set, text, starts string) *Comparison {
 	t.Helper()
 	m, err := Read("measured.csv", []byte(text), 0, []string{"g"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, err := Compare(set, []Measured{*m}, starts)
+	d, err := Compare(set, []Measurements{*m}, starts)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return d
 }
 
-// In all of these the run and the file are of one day, whatever clock and date they have.
-func TestADayIsComparedAtTheSameTimes(t *testing.T) {
+// In every case the run and the file describe the same day, although their dates and time zones are
+// written differently.
+func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 	t.Parallel()
 	march := time.Date(2026, 3, 31, 0, 0, 0, 0, time.UTC)
 	const local, utc = "2006-01-02 15:04", "2006-01-02T15:04:05Z"
 	for _, c := range []struct {
 		name, begins, starts string
 		file                 string
-		doubt                string // "" for none
+		wantWarning          string // "" if no warning is expected
 	}{
-		{"times of day", "", "", saved("15:04", march, day, 0), ""},
-		{"from one afternoon to the next", "", "", saved("15:04", march.Add(14*time.Hour+20*time.Minute), day, 0), ""},
-		{"a trace of the same file", "2026-03-31T00:00:00", "", saved(local, march, day, 0), ""},
-		{"the run's day out of a week", "2026-03-31T00:00:00", "", saved(local, march.Add(-3*day), 7*day, 0), ""},
-		{"the first day of a week", "", "", saved(local, march, 7*day, 0), "several days, of which the first is compared, 2026-03-31"},
-		{"the first whole day", "", "", saved(local, march.Add(-10*time.Hour), 3*day, 0), "the first is compared, 2026-03-31"},
-		{"another Tuesday", "2026-03-24T00:00:00", "", saved(local, march, day, 0), "is of 2026-03-31, and the traffic of the run of 2026-03-24"},
-		{"a day that the user says", "", "2026-04-01 00:00", saved(local, march, 7*day, 0), ""},
-		{"both in UTC", "2026-03-31T00:00:00Z", "", saved(utc, march, day, 0), ""},
-		{"Prometheus in Berlin", "2026-03-31T00:00:00", "", saved(utc, march.Add(-2*time.Hour), day, -2*time.Hour), "taken to be at UTC+02:00"},
-		{"Prometheus in New York", "2026-03-31T00:00:00", "", saved(utc, march.Add(4*time.Hour), day, 4*time.Hour), "taken to be at UTC-04:00"},
-		{"Prometheus in London", "2026-01-31T00:00:00", "", saved(utc, march.Add(-59*day), day, 0), ""},
-		{"a trace of Prometheus", "2026-03-30T22:00:00Z", "", saved(local, march, day, 0), "taken to be at UTC+02:00"},
-		{"a zone that the user says", "2026-03-31T00:00:00", "00:00+02:00", saved(utc, march.Add(-2*time.Hour), day, -2*time.Hour), ""},
-		{"a file of a server in India", "2026-03-31T00:00:00", "", saved(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 5*60*60+30*60)), day, 3*time.Hour+30*time.Minute), "taken to be at UTC+02:00"},
-		{"a zone that the file says", "2026-03-30T22:00:00Z", "", saved(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 2*60*60)), day, 0), ""},
+		{"times of day", "", "", measuredCSV("15:04", march, day, 0), ""},
+		{"from one afternoon to the next", "", "", measuredCSV("15:04", march.Add(14*time.Hour+20*time.Minute), day, 0), ""},
+		{"a trace of the same file", "2026-03-31T00:00:00", "", measuredCSV(local, march, day, 0), ""},
+		{"the run's day out of a week", "2026-03-31T00:00:00", "", measuredCSV(local, march.Add(-3*day), 7*day, 0), ""},
+		{"the first day of a week", "", "", measuredCSV(local, march, 7*day, 0), "several days, of which the first is compared, 2026-03-31"},
+		{"the first whole day", "", "", measuredCSV(local, march.Add(-10*time.Hour), 3*day, 0), "the first is compared, 2026-03-31"},
+		{"another Tuesday", "2026-03-24T00:00:00", "", measuredCSV(local, march, day, 0), "is of 2026-03-31, and the traffic of the run of 2026-03-24"},
+		{"a day that the user says", "", "2026-04-01 00:00", measuredCSV(local, march, 7*day, 0), ""},
+		{"both in UTC", "2026-03-31T00:00:00Z", "", measuredCSV(utc, march, day, 0), ""},
+		{"Prometheus in Berlin", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour), "taken to be at UTC+02:00"},
+		{"Prometheus in New York", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(4*time.Hour), day, 4*time.Hour), "taken to be at UTC-04:00"},
+		{"Prometheus in London", "2026-01-31T00:00:00", "", measuredCSV(utc, march.Add(-59*day), day, 0), ""},
+		{"a trace of Prometheus", "2026-03-30T22:00:00Z", "", measuredCSV(local, march, day, 0), "taken to be at UTC+02:00"},
+		{"a zone that the user says", "2026-03-31T00:00:00", "00:00+02:00", measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour), ""},
+		{"a file of a server in India", "2026-03-31T00:00:00", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 5*60*60+30*60)), day, 3*time.Hour+30*time.Minute), "taken to be at UTC+02:00"},
+		{"a zone that the file says", "2026-03-30T22:00:00Z", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 2*60*60)), day, 0), ""},
 	} {
-		d := compared(t, simulated(c.begins), c.file, c.starts)
-		if words := strings.Join(d.Doubts, " "); !strings.Contains(words, c.doubt) || c.doubt == "" && words != "" {
-			t.Errorf("%s: the doubts are %q; want %q", c.name, words, c.doubt)
+		d := mustCompare(t, simulatedDay(c.begins), c.file, c.starts)
+		if message := strings.Join(d.Warnings, " "); !strings.Contains(message, c.wantWarning) || c.wantWarning == "" && message != "" {
+			t.Errorf("%s: the doubts are %q; want %q", c.name, message, c.wantWarning)
 		}
-		if d.From > 5*time.Minute || d.To != day || len(d.Lines) != 3 {
-			t.Errorf("%s: %v to %v, %d lines", c.name, d.From, d.To, len(d.Lines))
+		if d.From > 5*time.Minute || d.To != day || len(d.Series) != 3 {
+			t.Errorf("%s: %v to %v, %d lines", c.name, d.From, d.To, len(d.Series))
 			continue
 		}
-		total, peak, members := d.Lines[0].Rows[0], d.Lines[1].Rows[0], d.Lines[2].Rows[0]
-		// Both have 108 million records; at each of two steps a line between two points is off by
-		// half a step of 15 minutes at most.
+		total, peak, members := d.Series[0].Rows[0], d.Series[1].Rows[0], d.Series[2].Rows[0]
+		// Both sides total 108 million records. At each of the two rate changes, interpolation is
+		// off by at most half of a 15-minute step.
 		if want := 108e6; math.Abs(total.Simulated-want) > 1000*900 || math.Abs(total.Measured-want) > 1000*900 {
 			t.Errorf("%s: %g records simulated, %g measured; want %g", c.name, total.Simulated, total.Measured, want)
 		}
@@ -125,35 +127,35 @@ func TestADayIsComparedAtTheSameTimes(t *testing.T) {
 			t.Errorf("%s: the members are %+v", c.name, members)
 		}
 		want := "Highest lag: simulated 20 % less, 30 min earlier. Number of members on average: simulated 25 % more."
-		if words := d.Words(); !strings.HasSuffix(words, want) {
-			t.Errorf("%s: %q; want %q at the end", c.name, words, want)
+		if message := d.Summary(); !strings.HasSuffix(message, want) {
+			t.Errorf("%s: %q; want %q at the end", c.name, message, want)
 		}
 	}
 }
 
-// A run that begins at 14:30 meets what was measured then.
-func TestARunThatBeginsInTheAfternoon(t *testing.T) {
+// A run that begins at 14:30 must be compared with the measurements from 14:30 onward.
+func TestAfternoonRunAlignsByTimeOfDay(t *testing.T) {
 	t.Parallel()
 	const file = "time,lag\n14:30,1\n15:30,3\n16:30,1\n"
-	set := simulated("")
+	set := simulatedDay("")
 	set.About.Duration = 2 * time.Hour
 	m, err := Read("m.csv", []byte(file), 0, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Compare(set, []Measured{*m}, ""); err == nil || !strings.Contains(err.Error(), "m.csv begins at 14:30, and the run lasts from 00:00 to 02:00: say with --starts") {
+	if _, err := Compare(set, []Measurements{*m}, ""); err == nil || !strings.Contains(err.Error(), "m.csv begins at 14:30, and the run lasts from 00:00 to 02:00: say with --starts") {
 		t.Errorf("two times of day that do not meet: %v", err)
 	}
 	for begins, starts := range map[string]string{"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30"} {
 		set.About.Begins = begins
-		d := compared(t, set, file, starts)
-		if r := d.Lines[0].Rows[0]; r.Measured != 3 || d.When(r.MeasuredAt) != "15:30" || d.Lines[0].Measured[1] != 1.5 {
-			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", begins, starts, r, d.Lines[0].Measured)
+		d := mustCompare(t, set, file, starts)
+		if r := d.Series[0].Rows[0]; r.Measured != 3 || d.FormatTime(r.MeasuredAt) != "15:30" || d.Series[0].Measured[1] != 1.5 {
+			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", begins, starts, r, d.Series[0].Measured)
 		}
 	}
 }
 
-func TestWhatMayBeMeantOtherwiseIsTold(t *testing.T) {
+func TestAmbiguousMeasurementsProduceWarnings(t *testing.T) {
 	t.Parallel()
 	march := time.Date(2026, 3, 31, 0, 0, 0, 0, time.UTC)
 	lag := func(from time.Time, step time.Duration, values int) string {
@@ -163,25 +165,26 @@ func TestWhatMayBeMeantOtherwiseIsTold(t *testing.T) {
 		}
 		return text
 	}
-	without := func(from, to string) string { // a day of a file without some rows
-		text := saved("15:04", march, day, 0)
+	without := func(from, to string) string { // returns a day of measurements with a range of rows removed
+		text := measuredCSV("15:04", march, day, 0)
 		return text[:strings.Index(text, "\n"+from)] + text[strings.Index(text, "\n"+to):]
 	}
 	for _, c := range []struct{ name, begins, file, want string }{
 		{"lag alone, of Prometheus", "2026-03-31T00:00:00", lag(march, time.Hour/4, 97), "The times of measured.csv are in UTC, and those of the run may be hours ahead."},
-		{"a run that begins at another time", "", saved("15:04", march, day, 5*time.Hour), "fits what was measured much better if the run begins at 05:00 and not at 00:00. If it does, say --starts 05:00."},
+		{"a run that begins at another time", "", measuredCSV("15:04", march, day, 5*time.Hour), "fits what was measured much better if the run begins at 05:00 and not at 00:00. If it does, say --starts 05:00."},
 		{"a value each two hours", "", lag(march, 2*time.Hour, 13), "Values were measured 2 h apart"},
 		{"monitoring that was down", "", without("08:05", "18:00"), "Nothing was measured from 08:00 to 18:00."},
 		{"seconds of two days", "", "time,lag\n0,1\n43200,1\n86400,1\n172800,1\n", "measured.csv has more than the run, of which the first 24 h are compared."},
 	} {
-		if words := strings.Join(compared(t, simulated(c.begins), c.file, "").Doubts, " "); !strings.Contains(words, c.want) {
-			t.Errorf("%s: %q; want %q", c.name, words, c.want)
+		if message := strings.Join(mustCompare(t, simulatedDay(c.begins), c.file, "").Warnings, " "); !strings.Contains(message, c.want) {
+			t.Errorf("%s: %q; want %q", c.name, message, c.want)
 		}
 	}
 }
 
-// What monitoring has missed counts on neither side: the peak of both, and six hours of twice the traffic.
-func TestAGapIsLeftOutOfBoth(t *testing.T) {
+// The monitoring gap covers the lag peak and the six hours of doubled traffic, so neither may count
+// on either side.
+func TestMonitoringGapIsExcludedFromBothSides(t *testing.T) {
 	t.Parallel()
 	text := "time,records/s,lag\n"
 	for hour := range 25 {
@@ -191,42 +194,43 @@ func TestAGapIsLeftOutOfBoth(t *testing.T) {
 		}
 		text += fmt.Sprintf("%d:00,%s\n", hour, values)
 	}
-	d := compared(t, simulated(""), text, "")
-	if r := d.Lines[0].Rows[0]; r.Simulated != 1000*14*3600 || r.Measured != r.Simulated {
+	d := mustCompare(t, simulatedDay(""), text, "")
+	if r := d.Series[0].Rows[0]; r.Simulated != 1000*14*3600 || r.Measured != r.Simulated {
 		t.Errorf("records of 14 hours: %+v", r)
 	}
-	if r := d.Lines[1].Rows[0]; r.Simulated != 0 || r.Measured != 7 {
+	if r := d.Series[1].Rows[0]; r.Simulated != 0 || r.Measured != 7 {
 		t.Errorf("the highest lag of 14 hours: %+v", r)
 	}
-	if at := 13 * 4; !math.IsNaN(d.Lines[1].Measured[at]) {
-		t.Errorf("the figure has %v at 13:00", d.Lines[1].Measured[at])
+	if at := 13 * 4; !math.IsNaN(d.Series[1].Measured[at]) {
+		t.Errorf("the figure has %v at 13:00", d.Series[1].Measured[at])
 	}
 }
 
-// Two hours of a file say nothing of the rest of the day, whenever the run begins.
-func TestAShortFileIsNoDay(t *testing.T) {
+// A two-hour file is too short to show that the run should start at another time of day.
+func TestShortFileDoesNotSuggestOtherStartTime(t *testing.T) {
 	t.Parallel()
-	d := compared(t, simulated("2026-03-31T13:00:00"), "time,records/s\n12:00,1000\n13:00,1000\n14:00,1000\n", "")
-	if words := strings.Join(d.Doubts, " "); d.Lines[0].Rows[0].Measured != 2*1000*3600 || strings.Contains(words, "fits") {
-		t.Errorf("%+v, %q; want the records of two hours, and no advice", d.Lines[0].Rows[0], words)
+	d := mustCompare(t, simulatedDay("2026-03-31T13:00:00"), "time,records/s\n12:00,1000\n13:00,1000\n14:00,1000\n", "")
+	if message := strings.Join(d.Warnings, " "); d.Series[0].Rows[0].Measured != 2*1000*3600 || strings.Contains(message, "fits") {
+		t.Errorf("%+v, %q; want the records of two hours, and no advice", d.Series[0].Rows[0], message)
 	}
 }
 
-// Single seconds have higher peaks than a run's steps.
-func TestAFinerFileIsReadInTheStepsOfTheRun(t *testing.T) {
+// Fine-grained samples have higher peaks than the run's coarser steps, so they must be averaged
+// first.
+func TestFineSamplesAreDownsampledToRunStep(t *testing.T) {
 	t.Parallel()
 	text := "time,records/s\n"
 	for minute := 0; minute <= 24*60; minute++ {
 		text += fmt.Sprintf("%d,%d\n", minute*60, 500+minute%2*1000)
 	}
-	if r := compared(t, simulated(""), text, "").Lines[0].Rows[1]; r.What != Peak || r.Measured > 1100 {
+	if r := mustCompare(t, simulatedDay(""), text, "").Series[0].Rows[1]; r.Statistic != Peak || r.Measured > 1100 {
 		t.Errorf("the highest rate is %+v; want one of a quarter of an hour, near 1,000/s", r)
 	}
 }
 
-func TestEachGroupHasItsOwnLine(t *testing.T) {
+func TestEachConsumerGroupIsComparedSeparately(t *testing.T) {
 	t.Parallel()
-	set := simulated("")
+	set := simulatedDay("")
 	search := make([]float64, set.Grid.Count)
 	for k := range search {
 		search[k] = 500
@@ -237,16 +241,16 @@ func TestEachGroupHasItsOwnLine(t *testing.T) {
 		"lag g":      "highest lag of g 6000",
 		"search lag": "highest lag of search 500",
 	} {
-		m, err := Read("m.csv", []byte("hours,"+heading+"\n0,1\n12,1\n24,1\n"), 0, Groups(set))
+		m, err := Read("m.csv", []byte("hours,"+heading+"\n0,1\n12,1\n24,1\n"), 0, ConsumerGroups(set))
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.Columns[0].step = 0 // so that the run is read in its own steps
-		d, err := Compare(set, []Measured{*m}, "")
+		m.Columns[0].step = 0 // prevent resampling the run at the file's coarse times
+		d, err := Compare(set, []Measurements{*m}, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if l := &d.Lines[0]; fmt.Sprint(l.Name(&l.Rows[0]), " ", l.Rows[0].Simulated) != want {
+		if l := &d.Series[0]; fmt.Sprint(l.Name(&l.Rows[0]), " ", l.Rows[0].Simulated) != want {
 			t.Errorf("%s: %s %g; want %s", heading, l.Name(&l.Rows[0]), l.Rows[0].Simulated, want)
 		}
 	}

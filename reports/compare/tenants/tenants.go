@@ -1,5 +1,5 @@
-// Package tenants puts side by side what the tenants of one scenario get on a cluster that they share, on the same with
-// their quotas, and on a cluster each, and what these cost.
+// Package tenants compares performance and cost for the tenants of a scenario in three layouts: a
+// shared cluster, a shared cluster with quotas, and a dedicated cluster ("island") for each tenant.
 package tenants
 
 import (
@@ -13,118 +13,123 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// The ways to keep tenants apart, or not to.
+// The cluster layouts: shared without isolation, shared with quotas, and one dedicated cluster per
+// tenant.
 const (
-	Shared  = "shared"
-	Quotas  = "quotas"
-	Islands = "islands"
+	LayoutShared  = "shared"
+	LayoutQuotas  = "quotas"
+	LayoutIslands = "islands"
 )
 
-// A Run is a cluster of one of them with its result.
+// A Run is one simulated cluster of a layout, with its result.
 type Run struct {
-	Way   string
-	Alone int // Islands: whose it is, by its place among the tenants
-	Spec  *scenario.Spec
-	Set   *result.Set
-	Price float64 // of its brokers, a month; 0: not known
+	Layout       string
+	TenantIndex  int // for LayoutIslands, the tenant that owns the cluster
+	Spec         *scenario.Spec
+	Set          *result.Set
+	MonthlyPrice float64 // USD for the brokers; 0 if unknown
 }
 
-// A Table is what came of all runs. Its JSON form is the file that `kafkasim compare --tenants --json` writes.
+// A Table compares the results of all layouts. `kafkasim compare --tenants --json` writes it as
+// JSON.
 type Table struct {
-	Version      string   `json:"version"` // of the program
-	Scenario     string   `json:"scenario"`
-	Plane        string   `json:"plane"`
-	Replications int      `json:"replications"`
-	Seed         uint64   `json:"seed"`
-	Ways         []Way    `json:"ways"`
-	Notes        []string `json:"notes"`
-	Warnings     []string `json:"warnings"`
-	Doubts       []string `json:"doubts,omitempty"` // the scenario's warnings that precede the result, each once
+	Version          string         `json:"version"` // kafkasim version that produced the table
+	Scenario         string         `json:"scenario"`
+	Model            string         `json:"plane"`
+	Replications     int            `json:"replications"`
+	Seed             uint64         `json:"seed"`
+	Layouts          []LayoutResult `json:"ways"`
+	Notes            []string       `json:"notes"`
+	Warnings         []string       `json:"warnings"`
+	ScenarioWarnings []string       `json:"doubts,omitempty"` // scenario warnings shown before the results, without duplicates
 
-	Text string `json:"-"` // of the scenario
+	ScenarioText string `json:"-"` // source text of the scenario file
 }
 
-// A Way is what one of them costs, and what each tenant gets.
-type Way struct {
-	Name        string   `json:"name"`
-	Brokers     int      `json:"brokers"`
-	Controllers int      `json:"controllers"` // on machines of their own
-	Price       float64  `json:"price"`       // USD a month, of the brokers; 0: not known
-	Tenants     []Tenant `json:"tenants"`
+// A LayoutResult holds the size and cost of one cluster layout, and each tenant's results in it.
+type LayoutResult struct {
+	Name         string         `json:"name"`
+	Brokers      int            `json:"brokers"`
+	Controllers  int            `json:"controllers"` // controllers that run on dedicated instances
+	MonthlyPrice float64        `json:"price"`       // USD for the brokers; 0 if unknown
+	Tenants      []TenantResult `json:"tenants"`
 }
 
-// A Tenant is what one gets: of its worst topic or client, on average over the runs. Times are in seconds.
-type Tenant struct {
-	Name      string        `json:"name"`
-	Brokers   int           `json:"brokers"` // of the cluster that it is on
-	Median    result.Figure `json:"produce_latency_p50"`
-	P99       result.Figure `json:"produce_latency_p99"`
-	Lag       result.Figure `json:"lag_time_max"`
-	Throttled result.Figure `json:"throttled_time"`
-	Lost      result.Figure `json:"records_lost"` // of all its topics
+// A TenantResult holds the metrics of a tenant's worst topic or client, averaged over the runs.
+// Times are in seconds.
+type TenantResult struct {
+	Name              string        `json:"name"`
+	Brokers           int           `json:"brokers"` // size of the cluster that hosts the tenant
+	ProduceLatencyP50 result.Figure `json:"produce_latency_p50"`
+	ProduceLatencyP99 result.Figure `json:"produce_latency_p99"`
+	MaxLag            result.Figure `json:"lag_time_max"`
+	ThrottledTime     result.Figure `json:"throttled_time"`
+	LostRecords       result.Figure `json:"records_lost"` // summed over all of the tenant's topics
 }
 
-// Of puts runs side by side. Those of one way follow each other, and islands come in the order of the tenants.
-func Of(all []scenario.Tenant, runs []Run, notes []string) *Table {
+// NewTable builds the comparison table from runs. Runs of the same layout must be adjacent, and
+// dedicated clusters must be in the order of the tenants.
+func NewTable(all []scenario.Tenant, runs []Run, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
-		Version: first.Version, Scenario: first.Scenario, Plane: first.Plane, Replications: first.Replications, Seed: first.Seed,
-		Notes: append([]string{}, notes...), Warnings: []string{}, Text: first.About.Text,
+		Version: first.Version, Scenario: first.Scenario, Model: first.Plane, Replications: first.Replications, Seed: first.Seed,
+		Notes: append([]string{}, notes...), Warnings: []string{}, ScenarioText: first.About.Text,
 	}
 	for i := range runs {
 		run := &runs[i]
-		if i == 0 || run.Way != runs[i-1].Way {
-			t.Ways = append(t.Ways, Way{Name: run.Way})
+		if i == 0 || run.Layout != runs[i-1].Layout {
+			t.Layouts = append(t.Layouts, LayoutResult{Name: run.Layout})
 		}
-		way, c, whose := &t.Ways[len(t.Ways)-1], &run.Spec.Clusters[0], run.Way
-		way.Brokers, way.Controllers, way.Price = way.Brokers+len(c.Brokers), way.Controllers+c.Controllers, way.Price+run.Price
+		layout, c, prefix := &t.Layouts[len(t.Layouts)-1], &run.Spec.Clusters[0], run.Layout
+		layout.Brokers, layout.Controllers, layout.MonthlyPrice = layout.Brokers+len(c.Brokers), layout.Controllers+c.Controllers, layout.MonthlyPrice+run.MonthlyPrice
 		for k := range all {
-			if run.Way != Islands || run.Alone == k {
-				way.Tenants = append(way.Tenants, tenantOf(&all[k], run))
+			if run.Layout != LayoutIslands || run.TenantIndex == k {
+				layout.Tenants = append(layout.Tenants, tenantResultOf(&all[k], run))
 			}
 		}
-		if run.Way == Islands {
-			whose = "island of " + all[run.Alone].Name
+		if run.Layout == LayoutIslands {
+			prefix = "island of " + all[run.TenantIndex].Name
 		}
 		for _, w := range run.Set.Warnings {
-			t.Warnings = append(t.Warnings, whose+": "+w)
-			if slices.Contains(run.Spec.Doubts(), w) && !slices.Contains(t.Doubts, w) {
-				t.Doubts = append(t.Doubts, w)
+			t.Warnings = append(t.Warnings, prefix+": "+w)
+			if slices.Contains(run.Spec.AmbiguityWarnings(), w) && !slices.Contains(t.ScenarioWarnings, w) {
+				t.ScenarioWarnings = append(t.ScenarioWarnings, w)
 			}
 		}
 	}
 	return t
 }
 
-func tenantOf(x *scenario.Tenant, run *Run) Tenant {
-	nothing := result.Figure(math.NaN())
-	out := Tenant{Name: x.Name, Brokers: len(run.Spec.Clusters[0].Brokers), Median: nothing, P99: nothing, Lag: nothing}
-	raise := func(f *result.Figure, metric, column string) {
-		if v := mean(run.Set, metric, column); !(v <= float64(*f)) && !math.IsNaN(v) {
+func tenantResultOf(x *scenario.Tenant, run *Run) TenantResult {
+	unknown := result.Figure(math.NaN())
+	out := TenantResult{Name: x.Name, Brokers: len(run.Spec.Clusters[0].Brokers), ProduceLatencyP50: unknown, ProduceLatencyP99: unknown, MaxLag: unknown}
+	updateMax := func(f *result.Figure, metric, column string) {
+		if v := meanOverRuns(run.Set, metric, column); !(v <= float64(*f)) && !math.IsNaN(v) {
 			*f = result.Figure(v)
 		}
 	}
 	for _, i := range x.Producers {
 		label := "{producer=" + run.Spec.Producers[i].Name + "}"
-		raise(&out.Median, "produce.latency"+label, "p50")
-		raise(&out.P99, "produce.latency"+label, "p99")
-		raise(&out.Throttled, "throttled.time"+label, "value")
+		updateMax(&out.ProduceLatencyP50, "produce.latency"+label, "p50")
+		updateMax(&out.ProduceLatencyP99, "produce.latency"+label, "p99")
+		updateMax(&out.ThrottledTime, "throttled.time"+label, "value")
 		for _, name := range result.LostNames() {
-			if lost := mean(run.Set, name+label, "value"); lost > 0 {
-				out.Lost += result.Figure(lost)
+			if lost := meanOverRuns(run.Set, name+label, "value"); lost > 0 {
+				out.LostRecords += result.Figure(lost)
 			}
 		}
 	}
 	for _, i := range x.Groups {
 		label := "{group=" + run.Spec.Groups[i].Name + "}"
-		raise(&out.Lag, "lag.time"+label, "max")
-		raise(&out.Throttled, "throttled.time"+label, "value")
+		updateMax(&out.MaxLag, "lag.time"+label, "max")
+		updateMax(&out.ThrottledTime, "throttled.time"+label, "value")
 	}
 	return out
 }
 
-// mean is that of the runs that have a value; NaN: none has.
-func mean(set *result.Set, metric, column string) float64 {
+// meanOverRuns returns the mean of a metric's column over the runs that observed it, or NaN if none
+// did.
+func meanOverRuns(set *result.Set, metric, column string) float64 {
 	m, found := set.Metric(metric)
 	if !found {
 		return math.NaN()
@@ -136,43 +141,45 @@ func mean(set *result.Set, metric, column string) float64 {
 	return sum / float64(len(values))
 }
 
-// noticed is from how many times its own figure on a tenant is said to suffer from its neighbours, and floor below which
-// time nobody minds.
-const noticed, floor = 1.5, 0.01
+// A tenant suffers from noisy neighbors if its latency or lag on the shared cluster exceeds
+// noisyNeighborFactor times the value on a dedicated cluster. Dedicated-cluster values below
+// negligibleSeconds are rounded up to it.
+const noisyNeighborFactor, negligibleSeconds = 1.5, 0.01
 
-// Words say who suffers most from its neighbours, what helps, and what that costs.
-func (t *Table) Words() string {
-	shared, islands := &t.Ways[0], &t.Ways[len(t.Ways)-1]
-	cost := fmt.Sprintf("Islands take %s instead of %d.", result.Counted(islands.Brokers, "broker"), shared.Brokers)
-	words, most := "No tenant fares much worse on the shared cluster than alone. ", noticed
+// Summary describes which tenant suffers most from noisy neighbors, how much quotas and dedicated
+// clusters help, and how many brokers the dedicated clusters need.
+func (t *Table) Summary() string {
+	shared, islands := &t.Layouts[0], &t.Layouts[len(t.Layouts)-1]
+	cost := fmt.Sprintf("Islands take %s instead of %d.", result.Plural(islands.Brokers, "broker"), shared.Brokers)
+	summary, worstRatio := "No tenant fares much worse on the shared cluster than alone. ", noisyNeighborFactor
 	for _, f := range []struct {
-		words string
-		of    func(*Tenant) result.Figure
+		summary string
+		value   func(*TenantResult) result.Figure
 	}{
-		{"half of the writes of %s take longer than %s", func(x *Tenant) result.Figure { return x.Median }},
-		{"1 %% of the writes of %s take longer than %s", func(x *Tenant) result.Figure { return x.P99 }},
-		{"the consumers of %s lag by up to %s", func(x *Tenant) result.Figure { return x.Lag }},
+		{"half of the writes of %s take longer than %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP50 }},
+		{"1 %% of the writes of %s take longer than %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP99 }},
+		{"the consumers of %s lag by up to %s", func(x *TenantResult) result.Figure { return x.MaxLag }},
 	} {
 		for k := range shared.Tenants {
-			figure := func(w *Way) string { return result.Quantity(float64(f.of(&w.Tenants[k])), "s") }
-			worse := float64(f.of(&shared.Tenants[k])) / max(floor, float64(f.of(&islands.Tenants[k])))
-			if !(worse > most) || islands.Tenants[k].Brokers > shared.Brokers { // who needs more brokers alone suffers from itself
+			figure := func(w *LayoutResult) string { return result.FormatQuantity(float64(f.value(&w.Tenants[k])), "s") }
+			ratio := float64(f.value(&shared.Tenants[k])) / max(negligibleSeconds, float64(f.value(&islands.Tenants[k])))
+			if !(ratio > worstRatio) || islands.Tenants[k].Brokers > shared.Brokers { // a tenant that needs more brokers alone is slowed by its own load
 				continue
 			}
-			most, words = worse, "On the shared cluster "+fmt.Sprintf(f.words, shared.Tenants[k].Name, figure(shared))
-			if t.Ways[1].Name == Quotas {
-				words += "; with quotas " + figure(&t.Ways[1])
+			worstRatio, summary = ratio, "On the shared cluster "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))
+			if t.Layouts[1].Name == LayoutQuotas {
+				summary += "; with quotas " + figure(&t.Layouts[1])
 			}
-			words += "; alone " + figure(islands) + ". "
+			summary += "; alone " + figure(islands) + ". "
 		}
-		if most > noticed {
+		if worstRatio > noisyNeighborFactor {
 			break
 		}
 	}
-	return words + cost
+	return summary + cost
 }
 
-// WriteJSON writes the table; equal ones give equal bytes.
+// WriteJSON writes the table as JSON. Equal tables produce identical bytes.
 func (t *Table) WriteJSON(w io.Writer) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)

@@ -9,30 +9,30 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// mostColumns is how many figures of a run a terminal of 80 columns has room for, and mostOfYears how many
-// there are of years: what does not fit a terminal leaves out by itself.
-const mostColumns, mostOfYears = 7, 10
+// maxColumns is the number of columns that fit in an 80-character terminal. maxYearlyColumns is the
+// limit for results of the yearly model; the terminal output drops the columns that do not fit.
+const maxColumns, maxYearlyColumns = 7, 10
 
-// columnsOf are what the objectives judge, once a metric, and then what matters of any run, as far
-// as there is room.
-func columnsOf(runs []Run) []Column {
+// selectColumns returns one column for each metric used by an objective, followed by as many
+// generally useful columns as fit.
+func selectColumns(runs []Run) []Column {
 	var columns []Column
 	for i := range runs[0].Spec.Objectives {
-		c := asked(&runs[0].Spec.Objectives[i])
+		c := objectiveColumn(&runs[0].Spec.Objectives[i])
 		if !slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric && other.Unit == c.Unit }) {
 			columns = append(columns, c)
 		}
 	}
-	differ := 0
-	candidates, most := matters(runs)
+	varyingCount := 0
+	candidates, limit := candidateColumns(runs)
 	for _, c := range candidates {
-		known := slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric })
-		seen := slices.ContainsFunc(runs, func(r Run) bool { return c.of(&r) >= c.least })
-		if known || !seen {
+		isDuplicate := slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric })
+		isRelevant := slices.ContainsFunc(runs, func(r Run) bool { return c.valueOf(&r) >= c.minToShow })
+		if isDuplicate || !isRelevant {
 			continue
 		}
-		if c.Same = same(&c, runs); !c.Same && c.Name != allLost {
-			if differ++; len(runs[0].Spec.Objectives)+differ > most {
+		if c.IsConstant = isConstantAcrossRuns(&c, runs); !c.IsConstant && c.Name != totalLostColumnName {
+			if varyingCount++; len(runs[0].Spec.Objectives)+varyingCount > limit {
 				continue
 			}
 		}
@@ -44,7 +44,7 @@ func columnsOf(runs []Run) []Column {
 	return columns
 }
 
-// fillUnit gives a column without a unit that of its metric.
+// fillUnit sets a column's unit from its metric if the column has none.
 func (c *Column) fillUnit(runs []Run) {
 	for k := range runs {
 		if m, found := runs[k].Set.Metric(c.Metric); found && c.Unit == "" {
@@ -53,94 +53,98 @@ func (c *Column) fillUnit(runs []Run) {
 	}
 }
 
-// promises reports whether a group of a run says what becomes of records whose member dies, which costs latency.
-func promises(run Run) bool {
+// hasDeliveryGuarantee reports whether any consumer group in the run sets its delivery semantics,
+// which affect latency.
+func hasDeliveryGuarantee(run Run) bool {
 	return slices.ContainsFunc(run.Spec.Groups, func(g scenario.Group) bool { return g.Delivery != 0 })
 }
 
-// same reports whether a figure is the same in all runs.
-func same(c *Column, runs []Run) bool {
-	first := c.of(&runs[0])
-	return !slices.ContainsFunc(runs, func(r Run) bool { return c.of(&r) != first })
+// isConstantAcrossRuns reports whether a column has the same value in all runs.
+func isConstantAcrossRuns(c *Column, runs []Run) bool {
+	first := c.valueOf(&runs[0])
+	return !slices.ContainsFunc(runs, func(r Run) bool { return c.valueOf(&r) != first })
 }
 
-// usual are the figures that matter whatever the scenario is about: what was lost, for how long
-// writes and readers waited, and what the readers cost.
-func usual() []Column {
+// defaultColumns returns the columns that are useful for any scenario: lost records, producer
+// stalls, consumer lag and consumer cost.
+func defaultColumns() []Column {
 	return []Column{
-		ifHeard(Column{Name: allLost, Title: "records lost", Metric: allLost, Unit: "records", of: lost}),
-		silentlyLost(),
-		rejected(),
-		mean("produce.rate", "speed"),
-		mean("reassign.time", "move"),
-		mean("restart.time", "restart"),
-		greatest("produce.stall", "longest stall"),
-		greatest("lag.time", "longest lag"),
-		mean("consumers.time", "member hours"),
-		greatest("nodes.wait", "wait for a node"),
-		mean("nodes.time", "node hours"),
-		mean("rebalances", "rebalances"),
-		mean("records.duplicated.consumed", "processed twice"),
+		requireCompleteLossCounts(Column{Name: totalLostColumnName, Title: "records lost", Metric: totalLostColumnName, Unit: "records", valueOf: totalLostRecords}),
+		silentlyLostColumn(),
+		rejectedColumn(),
+		meanColumn("produce.rate", "speed"),
+		meanColumn("reassign.time", "move"),
+		meanColumn("restart.time", "restart"),
+		maxColumn("produce.stall", "longest stall"),
+		maxColumn("lag.time", "longest lag"),
+		meanColumn("consumers.time", "member hours"),
+		maxColumn("nodes.wait", "wait for a node"),
+		meanColumn("nodes.time", "node hours"),
+		meanColumn("rebalances", "rebalances"),
+		meanColumn("records.duplicated.consumed", "processed twice"),
 	}
 }
 
-// allLost is the column that adds up silently lost and rejected records. Only the JSON file has it.
-const allLost = "records.lost"
+// totalLostColumnName names the column that sums silently lost and rejected records. It appears
+// only in the JSON output.
+const totalLostColumnName = "records.lost"
 
-func silentlyLost() Column {
-	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", of: func(run *Run) float64 {
+func silentlyLostColumn() Column {
+	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", valueOf: func(run *Run) float64 {
 		return float64(lossesOf(run).Silent)
 	}}
 }
 
-func rejected() Column {
-	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", of: func(run *Run) float64 {
-		return float64(lossesOf(run).Failed)
+func rejectedColumn() Column {
+	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", valueOf: func(run *Run) float64 {
+		return float64(lossesOf(run).Rejected)
 	}}
 }
 
-// PriceColumn and LatencyColumn are those whose figures are no metrics.
+// PriceColumn and LatencyColumn name the columns whose values are not metrics.
 const (
 	PriceColumn   = "price"
 	LatencyColumn = "p99(quiet_produce_latency)"
 )
 
-// ofYears are those that are asked of years: how durable, and at what price.
-func ofYears() []Column {
+// yearlyColumns returns the columns for results of the yearly model: durability, availability,
+// latency and cost.
+func yearlyColumns() []Column {
 	return []Column{
-		silentlyLost(),
-		rejected(),
-		{Name: PriceColumn, Title: "USD per month", Metric: PriceColumn, Unit: "USD", of: func(run *Run) float64 { return unlessZero(run.Price) }},
-		greatest("produce.stall", "longest stall"),
-		mean("durability.acked.nines", "nines acked"),
-		{Name: LatencyColumn, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", of: func(run *Run) float64 {
-			return unlessZero(run.Set.Years.Latency.P99)
+		silentlyLostColumn(),
+		rejectedColumn(),
+		{Name: PriceColumn, Title: "USD per month", Metric: PriceColumn, Unit: "USD", valueOf: func(run *Run) float64 { return nanIfZero(run.MonthlyPrice) }},
+		maxColumn("produce.stall", "longest stall"),
+		meanColumn("durability.acked.nines", "nines acked"),
+		{Name: LatencyColumn, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *Run) float64 {
+			return nanIfZero(run.Set.Years.Latency.P99)
 		}},
-		mean("produce.availability", "write availability"),
-		mean("durability.end_to_end.nines", "nines end to end"),
+		meanColumn("produce.availability", "write availability"),
+		meanColumn("durability.end_to_end.nines", "nines end to end"),
 	}
 }
 
-// unlessZero is a figure that is never 0.
-func unlessZero(x float64) float64 {
+// nanIfZero returns NaN if x is 0, and x otherwise. It is for values in which 0 means unknown.
+func nanIfZero(x float64) float64 {
 	if x == 0 {
 		return math.NaN()
 	}
 	return x
 }
 
-// matters are the figures that matter of some runs, and how many of them are shown at most.
-func matters(runs []Run) (columns []Column, most int) {
+// candidateColumns returns the columns that may be shown for the runs, in order of priority, and
+// the maximum number to show.
+func candidateColumns(runs []Run) (columns []Column, limit int) {
 	switch {
 	case runs[0].Set.Years != nil:
-		return slices.Concat(ofYears(), usual()), mostOfYears
-	case slices.ContainsFunc(runs, promises):
-		return append([]Column{typical("delivery.latency", "delivery, median")}, usual()...), mostColumns
+		return slices.Concat(yearlyColumns(), defaultColumns()), maxYearlyColumns
+	case slices.ContainsFunc(runs, hasDeliveryGuarantee):
+		return append([]Column{medianColumn("delivery.latency", "delivery, median")}, defaultColumns()...), maxColumns
 	}
-	return usual(), mostColumns
+	return defaultColumns(), maxColumns
 }
 
-func lost(run *Run) float64 {
+func totalLostRecords(run *Run) float64 {
 	sum := 0.0
 	for _, name := range result.LostNames() {
 		if m, found := run.Set.Metric(name); found && m.Mean > 0 {
@@ -150,27 +154,28 @@ func lost(run *Run) float64 {
 	return sum
 }
 
-// noticed is from when on people notice a wait, in seconds.
-const noticed = 1
+// noticeableDelaySeconds is the shortest stall or lag that is worth reporting.
+const noticeableDelaySeconds = 1
 
-func greatest(metric, title string) Column {
-	return Column{Name: "max(" + metric + ")", Title: title, Metric: metric, least: noticed, of: func(run *Run) float64 {
+func maxColumn(metric, title string) Column {
+	return Column{Name: "max(" + metric + ")", Title: title, Metric: metric, minToShow: noticeableDelaySeconds, valueOf: func(run *Run) float64 {
 		if m, found := run.Set.Metric(metric); found {
-			return run.Set.Greatest(m).Value
+			return run.Set.EstimateMax(m).Value
 		}
 		return math.NaN()
 	}}
 }
 
-// typical is the median of what a distribution has seen.
-func typical(metric, title string) Column {
-	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, of: func(run *Run) float64 {
-		return quantile(run, metric, 0.5)
+// medianColumn returns a column with the median of a distribution metric.
+func medianColumn(metric, title string) Column {
+	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, valueOf: func(run *Run) float64 {
+		return quantileOf(run, metric, 0.5)
 	}}
 }
 
-// quantile is one of a distribution's reported quantiles; NaN if the run does not have it.
-func quantile(run *Run, metric string, p float64) float64 {
+// quantileOf returns the recorded quantile p of a distribution metric, or NaN if the run does not
+// have it.
+func quantileOf(run *Run, metric string, p float64) float64 {
 	if m, found := run.Set.Metric(metric); found {
 		for _, q := range m.Quantiles {
 			if q.P == p {
@@ -181,25 +186,25 @@ func quantile(run *Run, metric string, p float64) float64 {
 	return math.NaN()
 }
 
-func mean(metric, title string) Column {
-	c := Column{Name: metric, Title: title, Metric: metric, of: func(run *Run) float64 {
+func meanColumn(metric, title string) Column {
+	c := Column{Name: metric, Title: title, Metric: metric, valueOf: func(run *Run) float64 {
 		if m, found := run.Set.Metric(metric); found {
 			return m.Mean
 		}
 		return math.NaN()
 	}}
-	if aboutLosses(metric) {
-		return ifHeard(c)
+	if isLossMetric(metric) {
+		return requireCompleteLossCounts(c)
 	}
 	return c
 }
 
-// asked is what an objective judges.
-func asked(o *scenario.Objective) Column {
-	name := judged(o)
-	c := Column{Name: name, Title: titleOf(name), Metric: o.Metric, Asked: true, of: func(run *Run) float64 {
+// objectiveColumn returns a column with the observed value of an objective.
+func objectiveColumn(o *scenario.Objective) Column {
+	name := objectiveStatistic(o)
+	c := Column{Name: name, Title: columnTitle(name), Metric: o.Metric, HasObjective: true, valueOf: func(run *Run) float64 {
 		for i := range run.Set.Objectives {
-			if i < len(run.Spec.Objectives) && judged(&run.Spec.Objectives[i]) == name {
+			if i < len(run.Spec.Objectives) && objectiveStatistic(&run.Spec.Objectives[i]) == name {
 				return run.Set.Objectives[i].Observed
 			}
 		}
@@ -211,8 +216,9 @@ func asked(o *scenario.Objective) Column {
 	return c
 }
 
-// judged is the part of an objective that is compared: max(lag.time), records.lost.acked.
-func judged(o *scenario.Objective) string {
+// objectiveStatistic returns the left-hand side of an objective, such as max(lag.time) or
+// records.lost.acked.
+func objectiveStatistic(o *scenario.Objective) string {
 	if o.Aggregate == scenario.AggregateNone {
 		return o.Metric
 	}
@@ -220,9 +226,9 @@ func judged(o *scenario.Objective) string {
 	return call + ")"
 }
 
-// titleOf is a column's heading.
-func titleOf(name string) string {
-	for _, c := range usual() {
+// columnTitle returns the human-readable heading for a column name.
+func columnTitle(name string) string {
+	for _, c := range defaultColumns() {
 		if c.Name == name {
 			return c.Title
 		}

@@ -9,22 +9,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Losses are the records that a run lost, by whether anybody was told. Neither is known where producers with acks=0
-// are not simulated batch by batch.
+// Losses splits the records that a run lost by whether the application was notified. Both counts
+// are NaN if a producer uses acks=0 and the run did not use the batch model.
 type Losses struct {
-	// Silent were acknowledged, or taken for sent, and never reached every reader.
+	// Silent counts records that were acknowledged or considered sent, but never reached every
+	// consumer.
 	Silent result.Figure `json:"in_silence"`
-	// Failed are those of which the application saw an error, a time-out or a full buffer, or died with them.
-	Failed result.Figure `json:"seen_to_fail"`
+	// Rejected counts records for which the application saw an error, a timeout or a full buffer,
+	// and records lost when the application itself crashed.
+	Rejected result.Figure `json:"seen_to_fail"`
 }
 
-// seenToFail are the ends of records that their application hears of.
-func seenToFail() []string {
+// rejectedLossMetrics returns the metrics of losses that are visible to the producing application.
+func rejectedLossMetrics() []string {
 	return []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash"}
 }
 
 func lossesOf(run *Run) Losses {
-	if !Heard(run) {
+	if !HasCompleteLossCounts(run) {
 		return Losses{result.Figure(math.NaN()), result.Figure(math.NaN())}
 	}
 	l := Losses{}
@@ -32,8 +34,8 @@ func lossesOf(run *Run) Losses {
 		m, found := run.Set.Metric(name)
 		switch {
 		case !found || !(m.Mean > 0):
-		case slices.Contains(seenToFail(), name):
-			l.Failed += result.Figure(m.Mean)
+		case slices.Contains(rejectedLossMetrics(), name):
+			l.Rejected += result.Figure(m.Mean)
 		default:
 			l.Silent += result.Figure(m.Mean)
 		}
@@ -41,29 +43,32 @@ func lossesOf(run *Run) Losses {
 	return l
 }
 
-// unanswered says whether some producer asks for no acknowledgement, so that nobody is told what it loses.
-func unanswered(run *Run) bool {
+// usesAcksZero reports whether any producer in the run uses acks=0, and therefore never learns of
+// its losses.
+func usesAcksZero(run *Run) bool {
 	return slices.ContainsFunc(run.Spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone })
 }
 
-// Heard says whether all that producers lose is in the result: days and years do not count what is lost with acks=0.
-func Heard(run *Run) bool { return run.Set.Plane == "batch" || !unanswered(run) }
+// HasCompleteLossCounts reports whether the run's result includes all producer losses. The flow and
+// yearly models do not count records lost with acks=0.
+func HasCompleteLossCounts(run *Run) bool { return run.Set.Plane == "batch" || !usesAcksZero(run) }
 
-// aboutLosses says whether a metric counts lost records, or those that are left.
-func aboutLosses(metric string) bool {
-	return metric == "records.delivered" || slices.ContainsFunc([]string{"records.lost", "durability.", "loss."}, func(of string) bool {
-		return strings.HasPrefix(metric, of)
+// isLossMetric reports whether a metric counts lost records or the records that survived.
+func isLossMetric(metric string) bool {
+	return metric == "records.delivered" || slices.ContainsFunc([]string{"records.lost", "durability.", "loss."}, func(prefix string) bool {
+		return strings.HasPrefix(metric, prefix)
 	})
 }
 
-// ifHeard is a figure of lost records, where there is one.
-func ifHeard(c Column) Column {
-	of := c.of
-	c.of = func(run *Run) float64 {
-		if !Heard(run) {
+// requireCompleteLossCounts wraps a loss column so that it yields NaN for runs whose loss counts
+// are incomplete.
+func requireCompleteLossCounts(c Column) Column {
+	valueOf := c.valueOf
+	c.valueOf = func(run *Run) float64 {
+		if !HasCompleteLossCounts(run) {
 			return math.NaN()
 		}
-		return of(run)
+		return valueOf(run)
 	}
 	return c
 }

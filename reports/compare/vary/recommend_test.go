@@ -12,21 +12,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// option is a yearly run with one objective on the given metric.
-func option(name, objective string, verdict result.Verdict, price, silent, rejected float64) Run {
-	run := judgedRun(name, verdict)
-	run.Price, run.Spec.Objectives = price, []scenario.Objective{{Metric: objective}}
-	run.Set.Years = &result.Years{Span: 1}
+// yearlyRun returns a run of the yearly model with one objective on the given metric.
+func yearlyRun(name, objective string, verdict result.Verdict, price, silent, rejected float64) Run {
+	run := runWithVerdicts(name, verdict)
+	run.MonthlyPrice, run.Spec.Objectives = price, []scenario.Objective{{Metric: objective}}
+	run.Set.Years = &result.YearlyResult{Span: 1}
 	run.Set.Metrics = []result.Metric{{Name: "records.lost.acked", Mean: silent}, {Name: "records.lost.buffer", Mean: rejected}}
 	return run
 }
 
-func TestRecommendation(t *testing.T) {
+func TestRecommendationWeighsDrawbacksAndObjectives(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		objective string
 		want      int
-		words     []string
+		phrase    []string
 	}{
 		"a far worse option is passed over, although it is cheaper": {"produce.availability", 2, []string{
 			"Recommended: rf=3. It meets all objectives and costs about $9,000 per month.",
@@ -37,18 +37,18 @@ func TestRecommendation(t *testing.T) {
 			"Compared with rf=3, which also passes and costs $2,000 more per month, rf=2 rejects 130 million records per year instead of 5.5 million.",
 		}},
 	} {
-		table := Of([]string{"rf"}, []Run{
-			option("1", c.objective, result.Fail, 5000, 900, 0),
-			option("2", c.objective, result.Pass, 7000, 0, 130e6),
-			option("3", c.objective, result.Pass, 9000, 0, 5.5e6),
-			option("4", c.objective, result.Pass, 11000, 0, 5.5e6),
+		table := NewTable([]string{"rf"}, []Run{
+			yearlyRun("1", c.objective, result.Fail, 5000, 900, 0),
+			yearlyRun("2", c.objective, result.Pass, 7000, 0, 130e6),
+			yearlyRun("3", c.objective, result.Pass, 9000, 0, 5.5e6),
+			yearlyRun("4", c.objective, result.Pass, 11000, 0, 5.5e6),
 		}, nil)
-		if *table.First != 1 || *table.Recommended != c.want {
-			t.Errorf("%s: first %d, recommended %d; want 1 and %d", name, *table.First, *table.Recommended, c.want)
+		if *table.FirstPassing != 1 || *table.Recommended != c.want {
+			t.Errorf("%s: first %d, recommended %d; want 1 and %d", name, *table.FirstPassing, *table.Recommended, c.want)
 		}
-		for _, words := range c.words {
-			if !strings.Contains(table.Words(), words) {
-				t.Errorf("%s: %q lacks %q", name, table.Words(), words)
+		for _, phrase := range c.phrase {
+			if !strings.Contains(table.Summary(), phrase) {
+				t.Errorf("%s: %q lacks %q", name, table.Summary(), phrase)
 			}
 		}
 		for i, column := range table.Columns {
@@ -59,37 +59,37 @@ func TestRecommendation(t *testing.T) {
 	}
 }
 
-// Whatever the figures are, the recommended row passes, and the text names each figure in which it is far worse
-// than another row that passes.
-func TestEveryDrawbackOfTheRecommendationIsStated(t *testing.T) {
+// For random results, the recommended row must pass, and the summary must mention every criterion
+// by which it is far worse than another passing row.
+func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(300) {
 		random := rng.New(seed, "vary", "options")
 		figure := func() float64 { return []float64{0, 10, 50, 2000, 1e6}[random.IntN(5)] }
-		runs := []Run{option("0", "produce.availability", result.Pass, 1000, figure(), figure())}
+		runs := []Run{yearlyRun("0", "produce.availability", result.Pass, 1000, figure(), figure())}
 		for i := range 1 + random.IntN(5) {
 			verdict := []result.Verdict{result.Pass, result.Pass, result.Fail}[random.IntN(3)]
-			runs = append(runs, option(fmt.Sprint(i+1), "produce.availability", verdict, 500*float64(1+random.IntN(4)), figure(), figure()))
+			runs = append(runs, yearlyRun(fmt.Sprint(i+1), "produce.availability", verdict, 500*float64(1+random.IntN(4)), figure(), figure()))
 		}
-		table := Of([]string{"k"}, runs, nil)
+		table := NewTable([]string{"k"}, runs, nil)
 		chosen := table.Rows[*table.Recommended]
 		if chosen.Verdict != "pass" {
 			t.Fatalf("seed %d: the recommended row does not pass", seed)
 		}
-		stated := strings.Join(slices.DeleteFunc(table.tradeOffs(), func(s string) bool { return !strings.HasPrefix(s, "Compared with") }), " ")
+		stated := strings.Join(slices.DeleteFunc(table.describeTradeOffs(), func(s string) bool { return !strings.HasPrefix(s, "Compared with") }), " ")
 		for _, other := range table.Rows {
-			for words, far := range map[string]bool{
-				"silently loses": chosen.Lost.Silent > 4*other.Lost.Silent, "rejects": chosen.Lost.Failed > 4*other.Lost.Failed,
+			for phrase, far := range map[string]bool{
+				"silently loses": chosen.Losses.Silent > 4*other.Losses.Silent, "rejects": chosen.Losses.Rejected > 4*other.Losses.Rejected,
 			} {
-				if far && other.Verdict == "pass" && !strings.Contains(stated, words) {
-					t.Errorf("seed %d: %+v is recommended over %+v with %q", seed, chosen.Lost, other.Lost, table.Words())
+				if far && other.Verdict == "pass" && !strings.Contains(stated, phrase) {
+					t.Errorf("seed %d: %+v is recommended over %+v with %q", seed, chosen.Losses, other.Losses, table.Summary())
 				}
 			}
 		}
 	}
 }
 
-func TestReplicationFactorEqualToMinISRIsNamed(t *testing.T) {
+func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 	t.Parallel()
 	var runs []Run
 	for _, factor := range []string{"2", "3"} {
@@ -101,7 +101,7 @@ func TestReplicationFactorEqualToMinISRIsNamed(t *testing.T) {
 		}
 		runs = append(runs, Run{Values: []string{factor}, Spec: spec, Set: new(result.Set)})
 	}
-	if got := Of([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "with 2: the replication factor of orders equals min.insync.replicas") {
+	if got := NewTable([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "with 2: the replication factor of orders equals min.insync.replicas") {
 		t.Errorf("warnings: %q", got)
 	}
 }
@@ -110,12 +110,12 @@ func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
 	t.Parallel()
 	var runs []Run
 	for i, lag := range []float64{50, 31, 30} {
-		run := judgedRun(fmt.Sprint(i+1), result.Fail)
+		run := runWithVerdicts(fmt.Sprint(i+1), result.Fail)
 		run.Spec.Objectives = []scenario.Objective{{Metric: "lag.time", Value: 10}}
 		run.Set.Objectives[0].Observed, run.Set.Objectives[0].Unit = lag, "s"
 		runs = append(runs, run)
 	}
-	if got, want := Of([]string{"max"}, runs, nil).Words(), "The closest is max=2, with 31 s."; !strings.HasSuffix(got, want) {
+	if got, want := NewTable([]string{"max"}, runs, nil).Summary(), "The closest is max=2, with 31 s."; !strings.HasSuffix(got, want) {
 		t.Errorf("%q does not end with %q", got, want)
 	}
 }

@@ -7,32 +7,32 @@ import (
 	"strings"
 )
 
-// Split takes values apart that stand between commas. What is in brackets, braces or quotes
-// stays whole.
-func Split(text string) ([]string, error) {
+// SplitValues splits a comma-separated list of values. Commas inside brackets, braces or quotes do
+// not separate values.
+func SplitValues(text string) ([]string, error) {
 	var values []string
-	var open []rune // what closes the brackets and quotes that are open
+	var closers []rune // stack of the closing brackets and quotes still expected
 	from := 0
 	for i, c := range text {
-		quoted := len(open) > 0 && (open[len(open)-1] == '"' || open[len(open)-1] == '\'')
-		begins := strings.TrimSpace(text[from:i]) == "" || len(open) > 0 // an apostrophe within a word opens nothing
+		quoted := len(closers) > 0 && (closers[len(closers)-1] == '"' || closers[len(closers)-1] == '\'')
+		canOpenQuote := strings.TrimSpace(text[from:i]) == "" || len(closers) > 0 // an apostrophe within a word does not start a quote
 		switch {
-		case len(open) > 0 && c == open[len(open)-1]:
-			open = open[:len(open)-1]
+		case len(closers) > 0 && c == closers[len(closers)-1]:
+			closers = closers[:len(closers)-1]
 		case quoted:
 		case c == '{':
-			open = append(open, '}')
+			closers = append(closers, '}')
 		case c == '[':
-			open = append(open, ']')
-		case (c == '"' || c == '\'') && begins:
-			open = append(open, c)
-		case c == ',' && len(open) == 0:
+			closers = append(closers, ']')
+		case (c == '"' || c == '\'') && canOpenQuote:
+			closers = append(closers, c)
+		case c == ',' && len(closers) == 0:
 			values = append(values, strings.TrimSpace(text[from:i]))
 			from = i + 1
 		}
 	}
-	if len(open) > 0 {
-		return nil, fmt.Errorf("a %c is missing at the end of %s", open[len(open)-1], strings.TrimSpace(text[from:]))
+	if len(closers) > 0 {
+		return nil, fmt.Errorf("a %c is missing at the end of %s", closers[len(closers)-1], strings.TrimSpace(text[from:]))
 	}
 	values = append(values, strings.TrimSpace(text[from:]))
 	if slices.Contains(values, "") {
@@ -41,12 +41,13 @@ func Split(text string) ([]string, error) {
 	return values, nil
 }
 
-// widestName is how many letters a value may have to stand for itself in a table.
-const widestName = 26
+// maxNameLength is the length, in characters, of the longest value that a table shows verbatim.
+const maxNameLength = 26
 
-// shorten finds short names for the values of a key, of which some may be there several times:
-// each itself, or what others do not have too, or its kind; else they are numbered.
-func shorten(all []string) []string {
+// shortNames returns a short display name for each value of a key, giving equal values the same
+// name. In order of preference, it uses the values themselves, the map entries that distinguish
+// them, their kinds, or "value N".
+func shortNames(all []string) []string {
 	values := slices.Clone(all)
 	for i := len(values) - 1; i > 0; i-- {
 		if slices.Contains(values[:i], values[i]) {
@@ -57,9 +58,9 @@ func shorten(all []string) []string {
 	for i := range values {
 		names[i] = fmt.Sprintf("value %d", i+1)
 	}
-	for _, better := range [][]string{kinds(values), differences(values), values} {
-		if distinct(better) && !slices.ContainsFunc(better, func(name string) bool { return name == "" || len([]rune(name)) > widestName }) {
-			names = better
+	for _, candidates := range [][]string{kindNames(values), distinguishingEntries(values), values} {
+		if areDistinct(candidates) && !slices.ContainsFunc(candidates, func(name string) bool { return name == "" || len([]rune(name)) > maxNameLength }) {
+			names = candidates
 		}
 	}
 	out := make([]string, len(all))
@@ -69,43 +70,46 @@ func shorten(all []string) []string {
 	return out
 }
 
-func distinct(names []string) bool {
+func areDistinct(names []string) bool {
 	sorted := slices.Sorted(slices.Values(names))
 	return len(slices.Compact(sorted)) == len(names)
 }
 
-// entries are those of a value that is a map, as they are written; nil for another one.
-func entries(value string) []string {
+// mapEntries returns the "key: value" entries of a YAML flow map as written, or nil if value is not
+// a map.
+func mapEntries(value string) []string {
 	inner, opens := strings.CutPrefix(value, "{")
 	inner, closes := strings.CutSuffix(inner, "}")
 	if !opens || !closes {
 		return nil
 	}
-	all, err := Split(inner)
+	all, err := SplitValues(inner)
 	if err != nil {
 		return nil
 	}
 	return all
 }
 
-// differences are the entries of maps that not all have.
-func differences(values []string) []string {
+// distinguishingEntries returns, for each map in values, the entries that are not common to all of
+// them.
+func distinguishingEntries(values []string) []string {
 	names := make([]string, 0, len(values))
 	for _, value := range values {
-		own := slices.DeleteFunc(entries(value), func(e string) bool {
-			return !slices.ContainsFunc(values, func(other string) bool { return !slices.Contains(entries(other), e) })
+		unique := slices.DeleteFunc(mapEntries(value), func(e string) bool {
+			return !slices.ContainsFunc(values, func(other string) bool { return !slices.Contains(mapEntries(other), e) })
 		})
-		names = append(names, strings.Join(own, ", "))
+		names = append(names, strings.Join(unique, ", "))
 	}
 	return names
 }
 
-// kinds are those of maps that have one, or the files that they come from.
-func kinds(values []string) []string {
+// kindNames returns, for each map in values, its "kind" entry, or else the file in its "from"
+// entry.
+func kindNames(values []string) []string {
 	names := make([]string, 0, len(values))
 	for _, value := range values {
 		kind := ""
-		for _, e := range entries(value) {
+		for _, e := range mapEntries(value) {
 			if key, text, _ := strings.Cut(e, ":"); key == "kind" || key == "from" && kind == "" {
 				kind = strings.TrimSpace(text)
 			}

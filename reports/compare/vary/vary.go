@@ -1,5 +1,5 @@
-// Package vary puts the results of one scenario side by side that was run with one value after
-// another for some of its keys, and recommends one of the values that meet its objectives.
+// Package vary compares runs of one scenario in which one or more keys take different values, and
+// recommends one of the options that meet the scenario's objectives.
 package vary
 
 import (
@@ -13,120 +13,123 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Run is the scenario with one value for each key, and its result, which is judged.
+// A Run is the scenario with one value for each varied key, together with its evaluated result.
 type Run struct {
-	Values []string // as the user gave them, in the order of the keys
-	Spec   *scenario.Spec
-	Set    *result.Set
-	Price  float64 // of its cluster, in US dollars per month; 0: not known
+	Values       []string // one per varied key, as the user wrote it
+	Spec         *scenario.Spec
+	Set          *result.Set
+	MonthlyPrice float64 // cluster cost in USD; 0 if unknown
 }
 
-// A Table is what came of all runs. Its JSON form is the file that `kafkasim compare --vary
-// --json` writes.
+// A Table compares the runs of all options, one per row. `kafkasim compare --vary --json` writes it
+// as JSON.
 type Table struct {
-	Version      string   `json:"version"` // of the program
-	Scenario     string   `json:"scenario"`
-	Plane        string   `json:"plane"`
-	Replications int      `json:"replications"`
-	Seed         uint64   `json:"seed"`
-	Keys         []string `json:"keys"`
-	Columns      []Column `json:"columns"`
-	Rows         []Row    `json:"rows"`
-	First        *int     `json:"first"`       // the first row that meets all objectives, from 0; null: none does
-	Recommended  *int     `json:"recommended"` // the row to choose among those that do; null: none does
-	Notes        []string `json:"notes"`       // what was derived for a value
-	Warnings     []string `json:"warnings"`
-	Doubts       []string `json:"doubts,omitempty"` // the Warnings that precede the result (result.About)
+	Version          string   `json:"version"` // kafkasim version that produced the table
+	Scenario         string   `json:"scenario"`
+	Model            string   `json:"plane"`
+	Replications     int      `json:"replications"`
+	Seed             uint64   `json:"seed"`
+	Keys             []string `json:"keys"`
+	Columns          []Column `json:"columns"`
+	Rows             []Row    `json:"rows"`
+	FirstPassing     *int     `json:"first"`       // index of the first row that meets all objectives; nil if none
+	Recommended      *int     `json:"recommended"` // index of the best row that meets all objectives; nil if none
+	Notes            []string `json:"notes"`       // remarks, such as settings derived from a varied value
+	Warnings         []string `json:"warnings"`
+	ScenarioWarnings []string `json:"doubts,omitempty"` // the Warnings shown before the results (see result.About)
 
-	Runs  []Run `json:"-"`
-	names []string
+	Runs     []Run `json:"-"`
+	rowNames []string
 }
 
-// A Column is a value of each run.
+// A Column is one statistic that the table shows for every run.
 type Column struct {
-	Name   string `json:"name"`   // as an objective writes it: max(lag.time)
-	Title  string `json:"title"`  // for people
-	Metric string `json:"metric"` // with labels
-	Unit   string `json:"unit"`
-	Asked  bool   `json:"objective"` // an objective names it
-	Same   bool   `json:"same"`      // the same in all runs, and no objective names it
+	Name         string `json:"name"`   // in objective syntax, such as max(lag.time)
+	Title        string `json:"title"`  // human-readable heading
+	Metric       string `json:"metric"` // metric name, including labels
+	Unit         string `json:"unit"`
+	HasObjective bool   `json:"objective"` // an objective refers to this statistic
+	IsConstant   bool   `json:"same"`      // equal in all runs, and not used by an objective
 
-	of    func(*Run) float64
-	least float64 // it is worth a column if any run has as much
+	valueOf   func(*Run) float64
+	minToShow float64 // the column is included only if some run reaches this value
 }
 
-// A Row is what came of a run.
+// A Row holds the results of one run.
 type Row struct {
-	Values     []string        `json:"values"` // by key
-	Verdict    string          `json:"verdict,omitempty"`
-	Objectives []Objective     `json:"objectives"`
-	Figures    []result.Figure `json:"figures"` // by column, in base units
-	Lost       Losses          `json:"lost"`
+	Values     []string           `json:"values"` // one per varied key
+	Verdict    string             `json:"verdict,omitempty"`
+	Objectives []ObjectiveOutcome `json:"objectives"`
+	Figures    []result.Figure    `json:"figures"` // one per column, in base units
+	Losses     Losses             `json:"lost"`
 }
 
-// An Objective is how one of the scenario's stands in a run.
-type Objective struct {
+// An ObjectiveOutcome is the verdict and observed value of one objective in one run.
+type ObjectiveOutcome struct {
 	Expression string        `json:"expression"`
 	Verdict    string        `json:"verdict"`
 	Observed   result.Figure `json:"observed"`
 	Unit       string        `json:"unit"`
 }
 
-// Of puts runs side by side. There is at least one, and all have the same objectives.
-func Of(keys []string, runs []Run, notes []string) *Table {
+// NewTable builds the comparison table from runs. There must be at least one run, and all runs must
+// have the same objectives.
+func NewTable(keys []string, runs []Run, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
-		Version: first.Version, Scenario: first.Scenario, Plane: first.Plane, Replications: first.Replications, Seed: first.Seed,
+		Version: first.Version, Scenario: first.Scenario, Model: first.Plane, Replications: first.Replications, Seed: first.Seed,
 		Keys: keys, Rows: []Row{}, Notes: append([]string{}, notes...), Warnings: []string{}, Runs: runs,
 	}
-	t.Columns = columnsOf(runs)
+	t.Columns = selectColumns(runs)
 	values := make([][]string, len(runs))
 	for i := range runs {
 		values[i] = runs[i].Values
 	}
-	t.names = Names(keys, values)
+	t.rowNames = RunNames(keys, values)
 	for i := range runs {
 		run := &runs[i]
-		row := Row{Values: run.Values, Objectives: []Objective{}, Lost: lossesOf(run)}
+		row := Row{Values: run.Values, Objectives: []ObjectiveOutcome{}, Losses: lossesOf(run)}
 		for k := range t.Columns {
-			row.Figures = append(row.Figures, result.Figure(t.Columns[k].of(run)))
+			row.Figures = append(row.Figures, result.Figure(t.Columns[k].valueOf(run)))
 		}
 		for k := range run.Set.Objectives {
 			o := &run.Set.Objectives[k]
-			row.Objectives = append(row.Objectives, Objective{o.Expression, o.Verdict.String(), result.Figure(o.Observed), o.Unit})
+			row.Objectives = append(row.Objectives, ObjectiveOutcome{o.Expression, o.Verdict.String(), result.Figure(o.Observed), o.Unit})
 		}
 		if len(row.Objectives) > 0 {
 			verdict := verdictOf(run)
 			row.Verdict = verdict.String()
-			if verdict == result.Pass && t.First == nil {
+			if verdict == result.Pass && t.FirstPassing == nil {
 				first := i
-				t.First = &first
+				t.FirstPassing = &first
 			}
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	t.Recommended = t.recommend()
-	if strings.Contains(t.Words(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumn }) {
+	t.Recommended = t.chooseRecommendedRow()
+	if strings.Contains(t.Summary(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumn }) {
 		t.Notes = append(t.Notes, priceNote)
 	}
-	t.warn()
+	t.collectWarnings()
 	return t
 }
 
 const priceNote = "Prices are AWS list prices for the scenario's brokers, their volumes, controllers and cross-zone traffic. " +
 	"Hardware that is not an AWS instance type is priced as the cheapest type that carries the load."
 
-// verdictOf is whether a run meets all objectives. What nobody counts meets none.
+// verdictOf returns the combined verdict of a run's objectives. An objective on losses cannot pass
+// if the run's model does not count all losses.
 func verdictOf(run *Run) result.Verdict {
-	verdict := worst(run.Set.Objectives)
-	if verdict == result.Pass && !Heard(run) && slices.ContainsFunc(run.Spec.Objectives, func(o scenario.Objective) bool { return aboutLosses(o.Metric) }) {
+	verdict := worstVerdict(run.Set.Objectives)
+	if verdict == result.Pass && !HasCompleteLossCounts(run) && slices.ContainsFunc(run.Spec.Objectives, func(o scenario.Objective) bool { return isLossMetric(o.Metric) }) {
 		return result.NoData
 	}
 	return verdict
 }
 
-// worst is what all objectives together come to.
-func worst(objectives []result.ObjectiveResult) result.Verdict {
+// worstVerdict returns the worst verdict among the objectives, in the order Fail, Inconclusive,
+// NoData, Pass.
+func worstVerdict(objectives []result.ObjectiveResult) result.Verdict {
 	all := result.Pass
 	for i := range objectives {
 		switch v := objectives[i].Verdict; v {
@@ -144,42 +147,43 @@ func worst(objectives []result.ObjectiveResult) result.Verdict {
 	return all
 }
 
-// Name is a run's in a table.
-func (t *Table) Name(i int) string { return t.names[i] }
+// Name returns the short display name of row i.
+func (t *Table) Name(i int) string { return t.rowNames[i] }
 
-// warn collects the warnings of all runs, each once, with the values that it is about unless
-// it is about all.
-func (t *Table) warn() {
-	about := map[string][]string{}
-	var order, doubts []string
+// collectWarnings gathers the warnings of all runs without duplicates. A warning that applies to
+// only some runs is prefixed with their names.
+func (t *Table) collectWarnings() {
+	rowsByWarning := map[string][]string{}
+	var order, scenarioWarnings []string
 	for i := range t.Runs {
-		doubts = append(doubts, t.Runs[i].Set.About.Doubts...)
-		for _, w := range slices.Concat(withoutSpareReplica(t.Runs[i].Spec), t.Runs[i].Set.Warnings) {
-			if about[w] == nil {
+		scenarioWarnings = append(scenarioWarnings, t.Runs[i].Set.About.Doubts...)
+		for _, w := range slices.Concat(noSpareReplicaWarnings(t.Runs[i].Spec), t.Runs[i].Set.Warnings) {
+			if rowsByWarning[w] == nil {
 				order = append(order, w)
 			}
-			about[w] = append(about[w], t.Name(i))
+			rowsByWarning[w] = append(rowsByWarning[w], t.Name(i))
 		}
 	}
 	for _, w := range order {
-		doubt := slices.Contains(doubts, w)
-		if who := about[w]; len(who) < len(t.Runs) {
-			w = "with " + strings.Join(who, "; ") + ": " + w
+		isScenarioWarning := slices.Contains(scenarioWarnings, w)
+		if rows := rowsByWarning[w]; len(rows) < len(t.Runs) {
+			w = "with " + strings.Join(rows, "; ") + ": " + w
 		}
 		t.Warnings = append(t.Warnings, w)
-		if doubt {
-			t.Doubts = append(t.Doubts, w)
+		if isScenarioWarning {
+			t.ScenarioWarnings = append(t.ScenarioWarnings, w)
 		}
 	}
 }
 
-// withoutSpareReplica warns of topics whose writes stop whenever a single broker is down.
-func withoutSpareReplica(spec *scenario.Spec) []string {
+// noSpareReplicaWarnings returns a warning about topics whose acks=all writes stop whenever a
+// single broker is down, or nil if there are none.
+func noSpareReplicaWarnings(spec *scenario.Spec) []string {
 	var names []string
 	for i := range spec.Topics {
 		topic := &spec.Topics[i]
 		waitsForAll := func(p scenario.Producer) bool {
-			return p.Config.Acks == scenario.AcksAll && slices.Contains(p.Writes(), i)
+			return p.Config.Acks == scenario.AcksAll && slices.Contains(p.TopicIndexes(), i)
 		}
 		if topic.LacksSpareReplica() && slices.ContainsFunc(spec.Producers, waitsForAll) {
 			names = append(names, topic.Name)
@@ -195,7 +199,7 @@ func withoutSpareReplica(spec *scenario.Spec) []string {
 		" equals min.insync.replicas, so writes with acks=all stop whenever one broker is down"}
 }
 
-// WriteJSON writes the table; equal ones give equal bytes.
+// WriteJSON writes the table as JSON. Equal tables produce identical bytes.
 func (t *Table) WriteJSON(w io.Writer) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)

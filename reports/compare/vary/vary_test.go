@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func TestValuesStandBetweenCommas(t *testing.T) {
+func TestSplitValuesRespectsBracketsAndQuotes(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string][]string{
 		"1, 2,all":                      {"1", "2", "all"},
@@ -21,18 +21,18 @@ func TestValuesStandBetweenCommas(t *testing.T) {
 		"the day's peak, the day's end": {"the day's peak", "the day's end"},
 		`{name: "}", b: 1},2`:           {`{name: "}", b: 1}`, "2"},
 	} {
-		if got, err := Split(text); err != nil || !slices.Equal(got, want) {
+		if got, err := SplitValues(text); err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s: %q, %v", text, got, err)
 		}
 	}
 	for text, want := range map[string]string{"1,,2": "a value is empty", "": "a value is empty", "{a: 1, 2": "a } is missing at the end of {a: 1, 2"} {
-		if _, err := Split(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := SplitValues(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error %v, want %q", text, err, want)
 		}
 	}
 }
 
-func TestLongValuesHaveShortNames(t *testing.T) {
+func TestLongValuesGetShortNames(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ values, want []string }{
 		{[]string{"1", "all"}, []string{"1", "all"}},
@@ -46,21 +46,22 @@ func TestLongValuesHaveShortNames(t *testing.T) {
 		},
 		{[]string{strings.Repeat("a", 30), strings.Repeat("b", 30)}, []string{"value 1", "value 2"}},
 	} {
-		if got := shorten(c.values); !slices.Equal(got, c.want) {
+		if got := shortNames(c.values); !slices.Equal(got, c.want) {
 			t.Errorf("%q are called %q, want %q", c.values, got, c.want)
 		}
 	}
 }
 
-// group is a scenario whose group has members that process 2,500 records a second.
-func group(t *testing.T, readers string) *scenario.Spec {
+// scenarioWithGroup returns a scenario with one consumer group, whose consumers each process 2,500
+// records per second.
+func scenarioWithGroup(t *testing.T, groupConfig string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("s.yaml", []byte(`scenario: s
 duration: 1 h
 cluster: {brokers: 3}
 topics: [{name: t, partitions: 40, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KiB}]
-consumers: [{group: g, topics: [t], processing: {time: 0.4 ms}, `+readers+`}]
+consumers: [{group: g, topics: [t], processing: {time: 0.4 ms}, `+groupConfig+`}]
 `), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
@@ -68,10 +69,10 @@ consumers: [{group: g, topics: [t], processing: {time: 0.4 ms}, `+readers+`}]
 	return spec
 }
 
-// What both kinds know stays as it is, and the new one gets the rest.
-func TestAnotherKindKeepsWhatItKnows(t *testing.T) {
+// Settings that both autoscaler kinds support must be kept, and the new kind supplies the rest.
+func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ readers, kind, want string }{
+	for _, c := range []struct{ groupConfig, kind, want string }{
 		{"autoscaler: {kind: keda, lag_threshold: 900, max: 30}", "target_tracking", "{kind: target_tracking, min: 1, max: 30, metric: lag, target: 900}"},
 		{"autoscaler: {kind: target_tracking, metric: lag, target: 900, max: 30, interval: 1 min}", "keda", "{kind: keda, min: 1, max: 30, interval: 60 s, lag_threshold: 900}"},
 		{"autoscaler: {kind: target_tracking, metric: cpu, target: 60 %, max: 30}", "keda", "{kind: keda, min: 1, max: 30}"},
@@ -82,9 +83,9 @@ func TestAnotherKindKeepsWhatItKnows(t *testing.T) {
 		{"autoscaler: {kind: keda, max: 30, startup: 20 s}", "target_tracking", "{kind: target_tracking, min: 1, max: 30, metric: lag, target: 10}"},
 		{"members: 6", "target_tracking", "{kind: target_tracking, min: 1, max: 40, metric: records_per_second, target: 1750/s}"},
 	} {
-		changes, note := Kind(group(t, c.readers), "consumers.g.autoscaler.kind", c.kind)
+		changes, note := AutoscalerOverrides(scenarioWithGroup(t, c.groupConfig), "consumers.g.autoscaler.kind", c.kind)
 		if last := "consumers.g.autoscaler=" + c.want; len(changes) == 0 || changes[len(changes)-1] != last || !strings.Contains(note, c.want) {
-			t.Errorf("%s becomes %q (%s), want %s", c.readers, changes, note, last)
+			t.Errorf("%s becomes %q (%s), want %s", c.groupConfig, changes, note, last)
 			continue
 		}
 		var sets []scenario.Override
@@ -95,20 +96,20 @@ func TestAnotherKindKeepsWhatItKnows(t *testing.T) {
 			}
 			sets = append(sets, o)
 		}
-		if _, problems := scenarios.Parse("s.yaml", []byte(group(t, c.readers).Text), sets); len(problems) > 0 {
+		if _, problems := scenarios.Parse("s.yaml", []byte(scenarioWithGroup(t, c.groupConfig).Text), sets); len(problems) > 0 {
 			t.Errorf("%s is no scenario: %v", c.want, problems)
 		}
 	}
-	keda := group(t, "autoscaler: {kind: keda, lag_threshold: 900, max: 30}")
+	keda := scenarioWithGroup(t, "autoscaler: {kind: keda, lag_threshold: 900, max: 30}")
 	for key, value := range map[string]string{"consumers.g.autoscaler.kind": "keda", "consumers.g.members": "3", "consumers.h.autoscaler.kind": "fixed"} {
-		if changes, note := Kind(keda, key, value); changes != nil || note != "" {
+		if changes, note := AutoscalerOverrides(keda, key, value); changes != nil || note != "" {
 			t.Errorf("%s=%s becomes %q", key, value, changes)
 		}
 	}
 }
 
-// judged is a run whose objectives came out so.
-func judgedRun(value string, verdicts ...result.Verdict) Run {
+// runWithVerdicts returns a run whose objectives have the given verdicts.
+func runWithVerdicts(value string, verdicts ...result.Verdict) Run {
 	set := &result.Set{Replications: 1}
 	for _, v := range verdicts {
 		set.Objectives = append(set.Objectives, result.ObjectiveResult{Expression: "x < 1", Verdict: v})
@@ -116,62 +117,62 @@ func judgedRun(value string, verdicts ...result.Verdict) Run {
 	return Run{Values: []string{value}, Spec: &scenario.Spec{}, Set: set}
 }
 
-// TestTheCheapestValueIsNamed where it is not the first one that is enough.
-func TestTheCheapestValueIsNamed(t *testing.T) {
+// The summary must name the passing option with the fewest consumer hours if it is not the first
+// passing option.
+func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 	t.Parallel()
 	var runs []Run
-	for i, hours := range []float64{1, 9, 5, 7} { // the first one fails
-		run := judgedRun(string(rune('a'+i)), result.Pass)
+	for i, hours := range []float64{1, 9, 5, 7} { // the option with the fewest hours fails its objective
+		run := runWithVerdicts(string(rune('a'+i)), result.Pass)
 		if i == 0 {
-			run = judgedRun("a", result.Fail)
+			run = runWithVerdicts("a", result.Fail)
 		}
 		run.Set.Metrics = []result.Metric{{Name: "consumers.time", Unit: "member-seconds", Kind: result.Gauge, Mean: 3600 * hours}}
 		runs = append(runs, run)
 	}
 	want := "Of the 4 values of k, b is the first that meets all objectives. Of those that do, c takes the fewest member-hours."
-	if got := Of([]string{"k"}, runs, nil).Words(); got != want {
+	if got := NewTable([]string{"k"}, runs, nil).Summary(); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
 
-func TestTheFirstValueThatIsEnough(t *testing.T) {
+func TestSummaryNamesFirstPassingOption(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		runs  []Run
-		first int
-		words string
+		runs        []Run
+		first       int
+		wantSummary string
 	}{
 		{
-			[]Run{judgedRun("1", result.Pass, result.Fail), judgedRun("2", result.Pass, result.Pass), judgedRun("3", result.Pass)},
+			[]Run{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass)},
 			1,
 			"Of the 3 values of k, 2 is the first that meets all objectives.",
 		},
 		{
-			[]Run{judgedRun("1", result.Inconclusive), judgedRun("2", result.Pass)},
+			[]Run{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
 			1,
 			"Of the 2 values of k, 2 is the first that meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
 		},
-		{[]Run{judgedRun("1", result.Fail), judgedRun("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
+		{[]Run{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
 		{
-			[]Run{judgedRun("1", result.NoData), judgedRun("2", result.Fail)},
+			[]Run{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
 			-1,
 			"None of the 2 values of k surely meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
 		},
-		{[]Run{judgedRun("1"), judgedRun("2")}, -1, "These are the 2 values of k. The scenario has no objectives, so that none of them can be said to be enough."},
+		{[]Run{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. The scenario has no objectives, so that none of them can be said to be enough."},
 	} {
-		table := Of([]string{"k"}, c.runs, nil)
+		table := NewTable([]string{"k"}, c.runs, nil)
 		first := -1
-		if table.First != nil {
-			first = *table.First
+		if table.FirstPassing != nil {
+			first = *table.FirstPassing
 		}
-		if first != c.first || table.Words() != c.words {
-			t.Errorf("first is %d, want %d; %q, want %q", first, c.first, table.Words(), c.words)
+		if first != c.first || table.Summary() != c.wantSummary {
+			t.Errorf("first is %d, want %d; %q, want %q", first, c.first, table.Summary(), c.wantSummary)
 		}
 	}
 }
 
-// TestNinesOfNoLossAreAtLeast: who has lost nothing has so many nines at least, and who has lost some has those.
-func TestNinesOfNoLossAreAtLeast(t *testing.T) {
+func TestNinesWithoutLossAreShownAsLowerBound(t *testing.T) {
 	t.Parallel()
 	run := func(bound bool) Run {
 		return Run{Set: &result.Set{Metrics: []result.Metric{{Name: "durability.acked.nines", Unit: "nines", Mean: 8, Bound: bound}}}}
@@ -181,25 +182,26 @@ func TestNinesOfNoLossAreAtLeast(t *testing.T) {
 		Rows:    []Row{{Figures: []result.Figure{8}}, {Figures: []result.Figure{8}}, {Figures: []result.Figure{result.Figure(math.NaN())}}},
 		Runs:    []Run{run(true), run(false), run(true)},
 	}
-	if lossless, others := table.Figure(0, 0), table.Figure(1, 0); lossless != "≥ 8" || others != "8" {
+	if lossless, others := table.FormatCell(0, 0), table.FormatCell(1, 0); lossless != "≥ 8" || others != "8" {
 		t.Errorf("%q without a loss, %q with one", lossless, others)
 	}
-	if proven := table.Figure(2, 0); strings.Contains(proven, "≥") {
+	if proven := table.FormatCell(2, 0); strings.Contains(proven, "≥") {
 		t.Errorf("%q where nothing was observed", proven)
 	}
 }
 
-// TestYearsSayWhatThereIsToDecide: what is lost in silence, what less of it costs, what applications see fail anyway;
-// and acks=0, of which nobody hears, neither wins nor meets an objective on losses.
-func TestYearsSayWhatThereIsToDecide(t *testing.T) {
+// The summary must state the silent losses, the cost of reducing them, and the records that every
+// option rejects. Losses with acks=0 are not counted, so that option must neither win nor meet an
+// objective on losses.
+func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 	t.Parallel()
 	run := func(value string, acks scenario.Acks, acked, buffer, latency float64) Run {
 		spec := &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: acks}}}, Objectives: []scenario.Objective{{Metric: "durability.end_to_end", Expression: "x > 1"}}}
-		set := &result.Set{Years: &result.Years{Span: 1, Latency: result.YearLatency{P99: latency}}, Metrics: []result.Metric{
+		set := &result.Set{Years: &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{P99: latency}}, Metrics: []result.Metric{
 			{Name: "records.acked", Mean: 3.2e10}, {Name: "records.lost.acked", Mean: acked}, {Name: "records.lost.buffer", Mean: buffer},
 		}, Objectives: []result.ObjectiveResult{{Expression: "x > 1", Verdict: result.Pass}}}
 		set.Plane = "years"
-		set.Years.Parts = []result.YearPart{{Cause: "the power", Lost: "lost.buffer", Records: 2e6}, {Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6}}
+		set.Years.Parts = []result.LossByCause{{Cause: "the power", Lost: "lost.buffer", Records: 2e6}, {Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6}}
 		return Run{Values: []string{value}, Spec: spec, Set: set}
 	}
 	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005), run("all", scenario.AcksAll, 0, 2.05e6, 0.009)
@@ -213,9 +215,9 @@ func TestYearsSayWhatThereIsToDecide(t *testing.T) {
 			"With every option, at least 2 million records are rejected per year (mostly: the power)."},
 		{[]Run{none, all, one}, 1, "Losses with acks=0 are not counted here"},
 	} {
-		table := Of([]string{"producers.p.config.acks"}, c.runs, nil)
-		if got := table.Words(); !strings.Contains(got, c.want) || *table.First != c.first {
-			t.Errorf("row %d is the first that is enough, want %d; %q, want %q", *table.First, c.first, got, c.want)
+		table := NewTable([]string{"producers.p.config.acks"}, c.runs, nil)
+		if got := table.Summary(); !strings.Contains(got, c.want) || *table.FirstPassing != c.first {
+			t.Errorf("row %d is the first that is enough, want %d; %q, want %q", *table.FirstPassing, c.first, got, c.want)
 		}
 	}
 }

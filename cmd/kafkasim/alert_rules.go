@@ -1,0 +1,65 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// addAlertsFlag registers the repeatable --alerts flag on cmd.
+func (s *session) addAlertsFlag(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&s.alertRuleFiles, "alerts", nil, "evaluate Prometheus' rules in each run: a rule `FILE` or a PrometheusRule; repeatable")
+}
+
+// withAlertRules adds the --alerts files to t as if the scenario listed them. The paths are made
+// relative to the scenario's directory, so that a baseline is valid in every checkout.
+func (s *session) withAlertRules(t scenarioText) scenarioText {
+	var names []string
+	for _, name := range s.alertRuleFiles {
+		folder, _ := filepath.Abs(filepath.Dir(t.name))
+		file, _ := filepath.Abs(name)
+		if relative, err := filepath.Rel(folder, file); err == nil && !filepath.IsAbs(name) {
+			name = filepath.ToSlash(relative)
+		}
+		names, t.alertOverrides = append(names, name), append(t.alertOverrides, scenario.Override{Path: scenario.AddAlertsPath, Value: name})
+	}
+	if read := s.relativeFileReader(t.name); t.readFile == nil && len(names) > 0 { // a scenario on stdin may read only the --alerts files
+		t.readFile = func(name string) ([]byte, error) {
+			if !slices.Contains(names, name) {
+				return nil, &fs.PathError{Op: "open", Path: name, Err: errors.New("a scenario on stdin reads no files")}
+			}
+			return read(name)
+		}
+	}
+	return t
+}
+
+// alertRuleProblems returns the problems in a scenario's alert rule files. The line and column are
+// appended to the file name, because they do not refer to the scenario's own source.
+func alertRuleProblems(spec *scenario.Spec) []scenario.Problem {
+	_, problems := alerts.Read(spec.Alerts)
+	for i := range problems {
+		p := &problems[i]
+		if !filepath.IsAbs(p.File) {
+			p.File = filepath.Join(filepath.Dir(spec.Source), p.File)
+		}
+		if p.Line > 0 {
+			p.File, p.Line = fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column), 0
+		}
+	}
+	return problems
+}
+
+// loadAlerts calls alerts.Load and wraps any error as a usage error.
+func loadAlerts(spec *scenario.Spec, plane string) (models.AlertEvaluator, error) {
+	evaluate, err := alerts.Load(spec, plane)
+	return evaluate, usageError(err)
+}

@@ -1,0 +1,155 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kafkasim/kafkasim/reports/compare/realday"
+	"github.com/kafkasim/kafkasim/reports/render"
+)
+
+// maxMeasuredBytes is the size limit for a file of measurements from a real cluster. A day of lag
+// for 1,000 partitions, sampled every 15 s, is 116 MiB of JSON and takes 1 GB of memory to read.
+const maxMeasuredBytes = 128 << 20
+
+// realDayOptions holds the flags of `kafkasim compare` that compare a result with a day of
+// measurements from a real cluster.
+type realDayOptions struct {
+	measuredFiles []string // values of --with
+	startTime     string   // time of day as hh:mm
+	report        reportFlag
+}
+
+func (o *realDayOptions) addFlags(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringArrayVar(&o.measuredFiles, "with", nil, "instead of B, a `FILE` of a real day: CSV with a time, records/s in, lag and members, or series of Prometheus; "+
+		"as in lag=FILE where it does not say what it holds; repeatable")
+	flags.StringVar(&o.startTime, "starts", "", "with --with: the time of day, `HH:MM`, at which the simulated run begins, if its traffic does not say; also with a date, or a zone as in 14:30+02:00")
+	flags.StringVar(&o.report.path, "report", "", "write the comparison as one HTML page with figures to `FILE`")
+}
+
+// validate returns a usage error if --with or --starts conflicts with the arguments or the other
+// flags.
+func (o *realDayOptions) validate(names []string, other *compareOptions) error {
+	if len(o.measuredFiles) == 0 {
+		switch {
+		case len(names) < 2:
+			return usageError(errors.New("missing argument; usage: kafkasim compare A B [flags], A --with FILE for a real day, or A --vary PATH=VALUE,VALUE"))
+		case o.startTime != "":
+			return usageError(errors.New("--starts goes with --with"))
+		}
+		return nil
+	}
+	if len(names) > 1 {
+		return usageError(fmt.Errorf("unexpected argument %s: --with takes the place of B", names[1]))
+	}
+	if other.jsonPath != "" || other.regressionThreshold != "" || len(other.metricGlobs)+len(other.overridesA)+len(other.overridesB) > 0 {
+		return usageError(errors.New("--json, --metric, --fail-on-regression, --set-a and --set-b are for two results, and not for --with"))
+	}
+	if err := realday.ValidateStartTime(o.startTime); err != nil {
+		return usageError(fmt.Errorf("--starts %s %w", o.startTime, err))
+	}
+	return nil
+}
+
+// compareWithRealDay compares a result with a day of measurements from a real cluster, and writes
+// the comparison to every requested output. If name is a scenario, it is simulated first.
+func (s *session) compareWithRealDay(ctx context.Context, name string, o *compareOptions) error {
+	if err := (&runOptions{model: o.model, parallel: o.parallel}).validate(1); err != nil {
+		return err
+	}
+	simulated, err := s.readSimulatedSide(name, o)
+	if err != nil {
+		return err
+	}
+	measured, err := s.readMeasured(o.realDay.measuredFiles, groupNames(&simulated))
+	if err != nil {
+		return err
+	}
+	out, err := s.createCompareOutputs(o)
+	if err = errors.Join(err, o.realDay.report.createFile(s)); err != nil {
+		return err
+	}
+	if err := s.simulateSide(ctx, &simulated, o); err != nil {
+		return err
+	}
+	d, err := realday.Compare(simulated.Set, measured, o.realDay.startTime)
+	if err != nil {
+		return usageError(err)
+	}
+	return errors.Join(
+		o.realDay.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteMeasuredDayHTML(w, d) }),
+		s.writeComparison(o, out, comparisonWriters{
+			markdown: func(w io.Writer) error { return render.WriteMeasuredDayMarkdown(w, d) },
+			table:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteMeasuredDay(w, d, t) },
+		}),
+	)
+}
+
+// readSimulatedSide reads the saved result or scenario to compare with real measurements. It
+// applies --set, --seed and --runs to a scenario.
+func (s *session) readSimulatedSide(name string, o *compareOptions) (compareSide, error) {
+	simulated, err := s.readSide(name)
+	if err != nil || simulated.Set != nil {
+		return simulated, err
+	}
+	simulated.Overrides = o.overrides
+	if o.seed != nil {
+		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("seed=%d", *o.seed))
+	}
+	if o.replications > 0 {
+		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("replications=%d", o.replications))
+	}
+	sides := []compareSide{simulated}
+	specs, err := s.parseSides(sides)
+	if err == nil {
+		err = checkModelSupport(specs, o.model)
+	}
+	return sides[0], err
+}
+
+// groupNames returns the names of the consumer groups in one side of a comparison.
+func groupNames(simulated *compareSide) []string {
+	var names []string
+	if simulated.Set != nil {
+		return realday.ConsumerGroups(simulated.Set)
+	}
+	for i := range simulated.spec.Groups {
+		names = append(names, simulated.spec.Groups[i].Name)
+	}
+	return names
+}
+
+// readMeasured reads the measurement files given with --with. Each argument is FILE, or KIND=FILE
+// (such as lag=FILE) to specify what the file contains.
+func (s *session) readMeasured(args, groups []string) ([]realday.Measurements, error) {
+	var all []realday.Measurements
+	for _, argument := range args {
+		kind, path := realday.CutKindPrefix(argument)
+		text, err := s.files.read(path, maxMeasuredBytes)
+		if exitCode(err) == exitInvalid {
+			return nil, usageError(fmt.Errorf("%w; save a value a minute, or only the columns for records in, lag and members", err))
+		}
+		if errors.Is(err, fs.ErrNotExist) && kind == 0 && strings.Contains(path, "=") {
+			return nil, usageError(fmt.Errorf("--with %s: what a file holds is said by %s", path, realday.KindPrefixes()))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("cannot read what was measured: %w", err)
+		}
+		m, err := realday.Read(path, text, kind, groups)
+		if err != nil {
+			return nil, usageError(err)
+		}
+		all = append(all, *m)
+	}
+	if err := realday.CheckNoDuplicates(all); err != nil {
+		return nil, usageError(err)
+	}
+	return all, nil
+}

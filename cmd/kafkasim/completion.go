@@ -1,0 +1,76 @@
+package main
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// registerCompletions sets up shell completion for flag values, and for embedded scenario names and
+// files in each command that accepts them.
+func (s *session) registerCompletions(root *cobra.Command) {
+	for _, c := range root.Commands() {
+		for _, flag := range []string{"set", "set-a", "set-b"} {
+			if c.Flags().Lookup(flag) != nil {
+				registerFlagCompletion(c, flag, s.completePaths)
+			}
+		}
+		if c.Flags().Lookup("metric") != nil {
+			registerFlagCompletion(c, "metric", completeMetrics)
+		}
+		switch {
+		case strings.Contains(c.Use, "FILE|NAME"), c.Name() == "compare":
+			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveDefault) // also complete file names
+		case c.Name() == "show":
+			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveNoFileComp)
+		}
+	}
+}
+
+func completeScenarioNames(directive cobra.ShellCompDirective) cobra.CompletionFunc {
+	return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+		var names []string
+		for _, e := range scenarios.Embedded() {
+			names = append(names, e.Name)
+		}
+		return names, directive
+	}
+}
+
+// registerFlagCompletion registers shell completion for the value of a flag. It panics if the flag
+// does not exist.
+func registerFlagCompletion(cmd *cobra.Command, name string, complete cobra.CompletionFunc) {
+	if err := cmd.RegisterFlagCompletionFunc(name, complete); err != nil {
+		panic("kafkasim: " + err.Error())
+	}
+}
+
+// completePaths completes --set with the key paths of the scenario named earlier on the command
+// line.
+func (s *session) completePaths(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	if len(args) == 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	t, err := s.readScenarioText(args[0])
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	var paths []string
+	for _, path := range parse.Paths(t.source) {
+		paths = append(paths, path+"=")
+	}
+	return paths, cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+}
+
+// completeMetrics completes the value of --metric with metric names and their descriptions.
+func completeMetrics(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	var names []string
+	for _, m := range scenario.Metrics() {
+		names = append(names, m.Name+"\t"+m.Description)
+	}
+	return names, cobra.ShellCompDirectiveNoFileComp
+}

@@ -1,0 +1,29 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+)
+
+// TestValidateAndRunAcceptTheSameScenarios tries extreme sizes and unusual values of Kafka's
+// settings. A scenario that `validate` accepts must run, and one that it rejects must be rejected
+// by `run` too. To repeat one seed:
+//
+//	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestValidateAndRunAccept/^17$' -v
+func TestValidateAndRunAcceptTheSameScenarios(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(effort.ByTestMode(1, 2, 500)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			text := generateScenario(seed)
+			_, validated := runInSubprocess(t, generatorInputFiles(), text, "validate", scenarioFile)
+			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", scenarioFile, "--quiet", "--json", "out.json")
+			if rejected := errors.Is(err, errRejected); rejected != errors.Is(validated, errRejected) || err != nil && !rejected {
+				t.Errorf("validate: %v; run: %v\n%s\n%s", validated, err, text, output)
+			}
+		})
+	}
+}

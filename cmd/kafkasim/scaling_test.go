@@ -1,0 +1,90 @@
+package main
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/large"
+	"github.com/kafkasim/kafkasim/models"
+)
+
+// largeScenarioGenerators returns functions that generate a scenario of size n, keyed by the
+// dimension that grows.
+func largeScenarioGenerators() map[string]func(n int) string {
+	return map[string]func(n int) string{"members": large.ManyMembers, "topics": large.ManyTopics}
+}
+
+// runWithAllOutputs runs a scenario and writes the table, the JSON and the HTML report.
+func runWithAllOutputs(tb testing.TB, text string) {
+	tb.Helper()
+	dir := tb.TempDir()
+	path := filepath.Join(dir, "large.yaml")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		tb.Fatal(err)
+	}
+	got := execute(models.Simulate, "run", path, "--quiet", "--json", filepath.Join(dir, "r.json"), "--report", filepath.Join(dir, "r.html"))
+	if got.code != exitOK {
+		tb.Fatalf("exit code %d: %s", got.code, got.stderr)
+	}
+}
+
+// TestCPUTimeScalesLinearlyWithScenarioSize checks that four times as many consumers (on four times
+// as many partitions) or topics (with their producers and groups) cost about four times the CPU
+// time. A dominant quadratic step would cost sixteen times as much, so the limit is eight. The best
+// of three attempts counts, because other load on the machine can only add time.
+//
+// The test is not parallel, because it measures the CPU time of the whole process.
+func TestCPUTimeScalesLinearlyWithScenarioSize(t *testing.T) {
+	effort.SkipIfShort(t)
+	const baseSize, factor, limit = 125, 4, 8
+	for name, text := range largeScenarioGenerators() {
+		bestRatio := math.Inf(1)
+		for range 3 {
+			smallTime, largeTime := measureCPUTime(t, text(baseSize)), measureCPUTime(t, text(factor*baseSize))
+			if bestRatio = min(bestRatio, float64(largeTime)/float64(smallTime)); bestRatio < limit {
+				break
+			}
+		}
+		if bestRatio > limit {
+			t.Errorf("%d times the %s cost %.1f times the processor time", factor, name, bestRatio)
+		}
+	}
+}
+
+// measureCPUTime returns the user and system CPU time that runWithAllOutputs takes for a scenario.
+func measureCPUTime(tb testing.TB, text string) time.Duration {
+	tb.Helper()
+	used := func() time.Duration {
+		var u syscall.Rusage
+		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+			tb.Fatal(err)
+		}
+		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	}
+	before := used()
+	runWithAllOutputs(tb, text)
+	return used() - before
+}
+
+// BenchmarkRunLarge measures a large scenario and one a quarter of its size, including the table,
+// JSON and HTML output.
+func BenchmarkRunLarge(b *testing.B) {
+	for name, text := range largeScenarioGenerators() {
+		for _, n := range []int{250, 1000} {
+			b.Run(fmt.Sprintf("%s/%d", name, n), func(b *testing.B) {
+				b.ReportAllocs()
+				var used time.Duration
+				for b.Loop() {
+					used += measureCPUTime(b, text(n))
+				}
+				b.ReportMetric(used.Seconds()/float64(b.N), "cpu-s/op")
+			})
+		}
+	}
+}

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// readSavedMeasurements reads the measurements in the --measured directory and the scenarios that
+// they belong to. Each scenario gets the overrides that it was measured with, followed by the
+// current --set overrides, which affect only the predictions.
+//
+// Predictions need the hardware profile of the machine that made the measurements: the one named by
+// --hardware, or else the calibration saved in the same directory.
+func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
+	if o.hardwareProfile == "" {
+		o.hardwareProfile = filepath.Join(o.measuredDir, "calibration", "profile.yaml")
+		if _, err := s.files.readUnprotected(o.hardwareProfile); errors.Is(err, fs.ErrNotExist) {
+			return nil, nil, usageError(fmt.Errorf("--measured %s: there is no %s; name the profile of the machine that it was measured on with --hardware", o.measuredDir, o.hardwareProfile))
+		}
+	}
+	texts, err := s.readScenarioTexts(names, o.overrides)
+	if err != nil {
+		return nil, nil, err
+	}
+	specs, err := s.parseAll(texts, scenarioText.parse)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := checkUniqueNames(specs); err != nil {
+		return nil, nil, err
+	}
+	sets := make([]*result.Set, len(texts))
+	for i := range texts {
+		set, changes, err := s.readSavedMeasurement(filepath.Join(o.measuredDir, sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
+		if err != nil {
+			return nil, nil, err
+		}
+		sets[i], texts[i].overrides = set, append(changes, texts[i].overrides...)
+	}
+	if specs, err = s.parseAll(texts, scenarioText.parse); err != nil {
+		return nil, nil, err
+	}
+	saved := map[string]*result.Set{}
+	for i, spec := range specs {
+		spec.SHA256 = sets[i].SpecSHA256 // mark the prediction as belonging to this measurement
+		saved[spec.Name] = sets[i]
+	}
+	return specs, saved, checkModelSupport(specs, "auto")
+}
+
+// readSavedMeasurement reads a scenario's saved measurement, and returns it with the overrides that
+// turn t into the scenario that was measured.
+func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set, []scenario.Override, error) {
+	source, err := s.readPlainOrGzip(path)
+	if err != nil {
+		return nil, nil, fmt.Errorf("cannot read what was measured: %w", err)
+	}
+	set, err := result.Read(bytes.NewReader(source))
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if set.Origin != result.Measured {
+		return nil, nil, fmt.Errorf("%s is a %s result, and not a measured one", path, set.Origin)
+	}
+	savedOverrides, err := parseOverrides(set.About.Overrides)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", path, err)
+	}
+	changes, found := verify.MatchOverrides(set, savedOverrides, func(changes []scenario.Override) *scenario.Spec {
+		t.overrides = changes
+		spec, _ := t.parse()
+		return spec
+	})
+	if !found {
+		return nil, nil, fmt.Errorf("%s was measured with another version of %s (spec %.12s)", path, set.Scenario, set.SpecSHA256)
+	}
+	return set, changes, nil
+}
+
+// readPlainOrGzip reads the file at path. If it does not exist, it decompresses path.gz instead.
+func (s *session) readPlainOrGzip(path string) ([]byte, error) {
+	text, err := s.files.read(path, noSizeLimit)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return text, err
+	}
+	compressed, gzipErr := s.files.read(path+".gz", noSizeLimit)
+	if gzipErr != nil {
+		return nil, err
+	}
+	r, err := gzip.NewReader(bytes.NewReader(compressed))
+	if err != nil {
+		return nil, fmt.Errorf("%s.gz: %w", path, err)
+	}
+	if text, err = io.ReadAll(r); err != nil {
+		return nil, fmt.Errorf("%s.gz: %w", path, err)
+	}
+	return text, nil
+}

@@ -1,0 +1,53 @@
+package calibrate
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// measurementFile is the JSON form of a Measurement.
+type measurementFile struct {
+	BackgroundLoad float64         `json:"busy"`
+	Readings       DirectReadings  `json:"direct"`
+	Result         json.RawMessage `json:"measured"` // a result in the format that the measure command writes
+}
+
+// WriteJSON writes all the data that a profile is fitted to, in the format that ReadMeasurement
+// reads.
+func (m *Measurement) WriteJSON(w io.Writer) error {
+	var set bytes.Buffer
+	if err := m.Set.WriteJSON(&set); err != nil {
+		return err
+	}
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(measurementFile{m.BackgroundLoad, m.Readings, set.Bytes()})
+}
+
+// ReadMeasurement parses a measurement of the calibration scenario written by WriteJSON. It returns
+// an error for any other content, including a measurement of an unknown version of the scenario.
+func ReadMeasurement(text []byte) (Measurement, error) {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	var k measurementFile
+	if err := decoder.Decode(&k); err != nil || len(k.Result) == 0 {
+		return Measurement{}, errors.New("this is not what calibrate --json writes")
+	}
+	set, err := result.Read(bytes.NewReader(k.Result))
+	if err != nil {
+		return Measurement{}, err
+	}
+	spec := healthyScenarioByHash(set.SpecSHA256)
+	switch {
+	case set.Scenario != HealthyScenario().Name || set.Origin != result.Measured:
+		return Measurement{}, fmt.Errorf("this is a %s result of %s and not what a calibration measured", set.Origin, set.Scenario)
+	case spec == nil:
+		return Measurement{}, errors.New("this was measured by another version of kafkasim, whose calibration had another scenario")
+	}
+	return Measurement{Spec: spec, Set: set, Readings: k.Readings, BackgroundLoad: k.BackgroundLoad}, nil
+}

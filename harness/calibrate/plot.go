@@ -1,0 +1,28 @@
+package calibrate
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/reports/plot"
+)
+
+// Plot returns a plot of the profile's predicted latencies against the measured ones, or nil if
+// there are no measurements.
+func (p *Profile) Plot() *plot.Figure {
+	var pairs []plot.FitPoint
+	for _, s := range statisticNames() {
+		for i := range p.Points {
+			q := &p.Points[i]
+			if q.Statistic != s || q.Metric == coresInUseMetric {
+				continue
+			}
+			kind, _, _ := strings.Cut(q.Metric, "{")
+			pairs = append(pairs, plot.FitPoint{Group: kind + " " + q.Statistic, Measured: q.Measured, Fitted: q.Fitted, LogStdErr: q.StdError})
+		}
+	}
+	title := "Latencies of a healthy cluster: measured, and simulated with the fitted profile"
+	m := &p.Provenance.Machine
+	subtitle := fmt.Sprintf("%s, %d cores, %s; kafkasim %s", m.CPUModel, m.Cores, p.Provenance.Date, p.Provenance.ProgramVersion)
+	return plot.FittedVsMeasured(title, strings.TrimPrefix(subtitle, ", "), "s", pairs)
+}

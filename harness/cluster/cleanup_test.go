@@ -1,0 +1,183 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"os/exec"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/moby/moby/client"
+
+	"github.com/kafkasim/kafkasim/harness/engine"
+)
+
+// resourcesByName lists the volumes and containers whose names have the cluster's prefix,
+// regardless of their labels.
+func resourcesByName(t *testing.T, c *Cluster) []string {
+	t.Helper()
+	ctx := context.WithoutCancel(t.Context())
+	filter := make(client.Filters).Add("name", c.resourceName(""))
+	volumes, err := c.engine.Client().VolumeList(ctx, client.VolumeListOptions{Filters: filter})
+	if err != nil {
+		t.Fatal(err)
+	}
+	containers, err := c.engine.Client().ContainerList(ctx, client.ContainerListOptions{All: true, Filters: filter})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for i := range volumes.Items {
+		names = append(names, volumes.Items[i].Name)
+	}
+	for i := range containers.Items {
+		names = append(names, containers.Items[i].Names...)
+	}
+	return names
+}
+
+// mustCurrentOwner returns the identity of the test process.
+func mustCurrentOwner(t *testing.T) owner {
+	t.Helper()
+	process, err := currentOwner()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return process
+}
+
+// newClusterWithNetworks returns a cluster owned by process that has its networks but no
+// containers.
+func newClusterWithNetworks(t *testing.T, o Options, process owner) *Cluster {
+	t.Helper()
+	c := newUnstartedCluster(t)
+	c.engine, c.options, c.owner, c.runID = o.Engine, o, process, randomRunID()
+	t.Cleanup(func() {
+		if err := c.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	if err := c.createNetworks(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// ownedResources lists the container engine resources that the test process owns.
+func ownedResources(t *testing.T, e *engine.Engine) *labeledResources {
+	t.Helper()
+	found, err := listResources(context.WithoutCancel(t.Context()), e, ownerLabel+"="+mustCurrentOwner(t).String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+func TestRealFailedStartLeavesNoResources(t *testing.T) {
+	o := realKafkaOptions(t)
+	o.JavaOptions = []string{"-XX:NoSuchOption"}
+	_, err := Start(t.Context(), parseClusterSpec(t, `{brokers: 1}`), 0, o)
+	if err == nil || !strings.Contains(err.Error(), "did not start; its last lines are") || !strings.Contains(err.Error(), "NoSuchOption") {
+		t.Errorf("a broker that cannot start: %v", err)
+	}
+	if left := ownedResources(t, o.Engine); !left.isEmpty() {
+		t.Errorf("left behind: %+v", left)
+	}
+	o.JavaOptions, o.ReadyTimeout = nil, time.Second
+	_, err = Start(t.Context(), parseClusterSpec(t, `{brokers: 1}`), 0, o)
+	if err == nil || !strings.Contains(err.Error(), "the cluster was not ready within 1s") {
+		t.Errorf("a cluster that takes too long: %v", err)
+	}
+	if left := ownedResources(t, o.Engine); !left.isEmpty() {
+		t.Errorf("left behind: %+v", left)
+	}
+}
+
+// TestRealCanceledStartLeavesNoResources cancels Start in each of its phases: while networks, pods
+// and containers are being created, and while Kafka is starting.
+func TestRealCanceledStartLeavesNoResources(t *testing.T) {
+	o := realKafkaOptions(t)
+	for _, after := range []int{50, 200, 400, 800, 1600} {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(after)*time.Millisecond)
+		_, err := Start(ctx, parseClusterSpec(t, `{brokers: 2}`), 0, o)
+		cancel()
+		if !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("after %d ms: %v", after, err)
+		}
+		if left := ownedResources(t, o.Engine); !left.isEmpty() {
+			t.Errorf("after %d ms left behind: %+v", after, left)
+		}
+	}
+}
+
+func TestRealRemoveOrphansKeepsLiveClusters(t *testing.T) {
+	o := realKafkaOptions(t)
+	child := exec.CommandContext(t.Context(), "true")
+	if err := child.Run(); err != nil {
+		t.Fatal(err)
+	}
+	dead := mustCurrentOwner(t)
+	dead.pid, dead.startTime = strconv.Itoa(child.Process.Pid), "1"
+	clusters := make([]*Cluster, 2)
+	for i, process := range []owner{mustCurrentOwner(t), dead} {
+		clusters[i] = newClusterWithNetworks(t, o, process)
+		if err := clusters[i].nodes[0].createPod(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := o.Engine.Client().ContainerPause(t.Context(), clusters[1].nodes[0].pod.GetContainerID(), client.ContainerPauseOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if err := RemoveOrphans(t.Context(), o.Engine, o.Log); err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []int{4, 0} { // the live cluster keeps a container, two networks and a volume
+		found, err := listResources(t.Context(), o.Engine, runLabel+"="+clusters[i].runID)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := len(found.containers) + len(found.networks) + len(found.volumes); got != want {
+			t.Errorf("%d things of cluster %d are there after the sweep, want %d", got, i, want)
+		}
+	}
+}
+
+// TestRealUnremovableNetworkIsLogged imitates an engine that still counts the endpoints of removed
+// containers, by attaching another cluster's container to the network.
+func TestRealUnremovableNetworkIsLogged(t *testing.T) {
+	o := realKafkaOptions(t)
+	c, other := newClusterWithNetworks(t, o, mustCurrentOwner(t)), newClusterWithNetworks(t, o, mustCurrentOwner(t))
+	if err := other.nodes[0].createPod(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := o.Engine.Client().NetworkConnect(t.Context(), c.networks[0].ID, client.NetworkConnectOptions{Container: other.nodes[0].pod.GetContainerID()}); err != nil {
+		t.Fatal(err)
+	}
+	var logOutput strings.Builder
+	if err := removeRunResources(t.Context(), o.Engine, c.runID, &logOutput); err != nil || !strings.Contains(logOutput.String(), "stays behind until the engine is started again") {
+		t.Errorf("a network that cannot go: %v, and in words %q", err, logOutput.String())
+	}
+	if err := errors.Join(other.Close(), c.Close()); err != nil {
+		t.Error(err)
+	}
+	if left := ownedResources(t, o.Engine); !left.isEmpty() {
+		t.Errorf("left behind: %+v", left)
+	}
+}
+
+// TestRealSubnetConflictIsRecognized checks that the engine's error for an overlapping subnet is
+// recognized, because retrying with another subnet depends on it.
+func TestRealSubnetConflictIsRecognized(t *testing.T) {
+	o := realKafkaOptions(t)
+	c := newClusterWithNetworks(t, o, mustCurrentOwner(t))
+	inspected, err := o.Engine.Client().NetworkInspect(t.Context(), c.networks[0].ID, client.NetworkInspectOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = o.Engine.Client().NetworkCreate(t.Context(), c.resourceName("again"), client.NetworkCreateOptions{Labels: c.labels(), IPAM: &inspected.Network.IPAM})
+	if !engine.IsSubnetConflict(err) {
+		t.Errorf("a subnet that another network has: %v", err)
+	}
+}

@@ -1,0 +1,290 @@
+package describe
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// userTopicNames returns the names of the non-internal topics that have partitions.
+func (f *fetcher) userTopicNames() (names []string) {
+	for i := range f.cluster.Topics {
+		if t := &f.cluster.Topics[i]; !t.Internal && len(t.Partitions) > 0 {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}
+
+// fetchQuorumVoters reads the node IDs of the KRaft quorum's voters.
+func (f *fetcher) fetchQuorumVoters(ctx context.Context) error {
+	req := kmsg.NewPtrDescribeQuorumRequest()
+	topic := kmsg.NewDescribeQuorumRequestTopic()
+	topic.Topic = "__cluster_metadata"
+	topic.Partitions = append(topic.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
+	req.Topics = append(req.Topics, topic)
+	resp, err := req.RequestWith(ctx, f.client)
+	if err == nil {
+		err = kerr.ErrorForCode(resp.ErrorCode)
+	}
+	if err != nil {
+		return f.handleRequestError(ctx, "the controllers", err)
+	}
+	voters := []int32{}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
+				return f.handleRequestError(ctx, "the controllers", err)
+			}
+			for _, v := range p.CurrentVoters {
+				voters = append(voters, v.ReplicaID)
+			}
+		}
+	}
+	if len(voters) == 0 {
+		return f.handleRequestError(ctx, "the controllers", errors.New("the quorum has no voters"))
+	}
+	slices.Sort(voters)
+	f.cluster.Voters = voters
+	return nil
+}
+
+// fetchBrokerConfigs reads the non-default settings of each broker.
+func (f *fetcher) fetchBrokerConfigs(ctx context.Context) error {
+	var ids []int32
+	for i := range f.cluster.Brokers {
+		ids = append(ids, f.cluster.Brokers[i].ID)
+	}
+	resp, firstErr := f.admin.DescribeBrokerConfigs(ctx, ids...) // returns partial results together with the error
+	if ctx.Err() != nil {
+		return contextError(ctx, f.cluster.Address)
+	}
+	var unanswered []int32
+	for i := range f.cluster.Brokers {
+		b := &f.cluster.Brokers[i]
+		r, err := resp.On(strconv.Itoa(int(b.ID)), nil)
+		if err = cmp.Or(err, r.Err); err != nil {
+			b.SettingsUnknown, unanswered, firstErr = true, append(unanswered, b.ID), cmp.Or(firstErr, err)
+			continue
+		}
+		b.Settings = settingsFromSources(r.Configs, kmsg.ConfigSourceDynamicBrokerConfig, kmsg.ConfigSourceDynamicDefaultBrokerConfig, kmsg.ConfigSourceStaticBrokerConfig)
+	}
+	if len(unanswered) > 0 {
+		f.recordUnavailable("the settings of brokers "+formatIDs(unanswered), firstErr)
+	}
+	return nil
+}
+
+// fetchTopicConfigs reads the topic-level overrides of each user topic.
+func (f *fetcher) fetchTopicConfigs(ctx context.Context) error {
+	names := f.userTopicNames()
+	if len(names) == 0 {
+		return nil
+	}
+	resp, err := f.admin.DescribeTopicConfigs(ctx, names...)
+	if err != nil {
+		return f.handleRequestError(ctx, "the topics' settings", err)
+	}
+	for i := range f.cluster.Topics {
+		t := &f.cluster.Topics[i]
+		r, err := resp.On(t.Name, nil)
+		if err != nil {
+			continue // the topic is internal or has been deleted
+		}
+		if r.Err != nil {
+			f.recordUnavailable("the settings of topic "+t.Name, r.Err)
+			continue
+		}
+		t.Settings = settingsFromSources(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)
+	}
+	return nil
+}
+
+// settingsFromSources returns the configs whose value comes from one of the given sources.
+func settingsFromSources(all []kadm.Config, sources ...kmsg.ConfigSource) (settings []Setting) {
+	for _, c := range all {
+		if slices.Contains(sources, c.Source) {
+			settings = append(settings, Setting{Name: c.Key, Value: c.MaybeValue(), Sensitive: c.Sensitive || c.Value == nil})
+		}
+	}
+	return settings
+}
+
+// fetchLogOffsets reads the log start and end offsets of every partition of the user topics.
+func (f *fetcher) fetchLogOffsets(ctx context.Context) error {
+	names := f.userTopicNames()
+	if len(names) == 0 {
+		return nil
+	}
+	starts, err := f.admin.ListStartOffsets(ctx, names...)
+	if err != nil {
+		return f.handleRequestError(ctx, "where logs begin", err)
+	}
+	f.firstSampleAt = time.Now()
+	ends, err := f.admin.ListEndOffsets(ctx, names...)
+	if err != nil {
+		return f.handleRequestError(ctx, "where logs end", err)
+	}
+	for i := range f.cluster.Topics {
+		t := &f.cluster.Topics[i]
+		for p := range t.Partitions {
+			t.Partitions[p].StartOffset = listedOffset(starts, t.Name, p)
+			t.Partitions[p].EndOffset = listedOffset(ends, t.Name, p)
+		}
+	}
+	return nil
+}
+
+// listedOffset returns a partition's offset from a ListOffsets response, or Unknown if the response
+// has none.
+func listedOffset(resp kadm.ListedOffsets, topic string, partition int) int64 {
+	if o, found := resp.Lookup(topic, int32(partition)); found && o.Err == nil && o.Offset >= 0 {
+		return o.Offset
+	}
+	return Unknown
+}
+
+// fetchLogSizes reads the size of each partition's log, using the largest replica as an estimate of
+// the leader. Brokers list all of their logs, so the response also reveals topics that ACLs hide
+// from this user in other responses.
+func (f *fetcher) fetchLogSizes(ctx context.Context) error {
+	resp, err := f.admin.DescribeAllLogDirs(ctx, nil)
+	if err != nil {
+		return f.handleRequestError(ctx, "the sizes of the logs", err)
+	}
+	var hidden []string
+	resp.Each(func(d kadm.DescribedLogDir) {
+		for topic := range d.Topics {
+			if !slices.ContainsFunc(f.cluster.Topics, func(t Topic) bool { return t.Name == topic }) && !strings.HasPrefix(topic, "__") {
+				hidden = append(hidden, topic)
+			}
+		}
+	})
+	if slices.Sort(hidden); len(hidden) > 0 {
+		f.recordUnavailable("the topics "+strings.Join(slices.Compact(hidden), ", "), kerr.TopicAuthorizationFailed)
+	}
+	for i := range f.cluster.Topics {
+		t := &f.cluster.Topics[i]
+		for _, dirs := range resp { // the maximum does not depend on map order
+			for p := range t.Partitions {
+				if d, found := dirs.LookupPartition(t.Name, int32(p)); found {
+					t.Partitions[p].SizeBytes = max(t.Partitions[p].SizeBytes, d.Size)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// fetchClassicGroups lists the consumer groups and describes those that use the classic protocol.
+func (f *fetcher) fetchClassicGroups(ctx context.Context) error {
+	listed, err := f.admin.ListGroups(ctx)
+	if err != nil {
+		return f.handleRequestError(ctx, "the consumer groups", err)
+	}
+	var names []string
+	for _, g := range listed.Sorted() {
+		if g.ProtocolType == "consumer" || g.ProtocolType == "" {
+			f.cluster.Groups = append(f.cluster.Groups, Group{Name: g.Group, State: g.State})
+			names = append(names, g.Group)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	resp, err := f.admin.DescribeGroups(ctx, names...)
+	if err != nil {
+		return f.handleRequestError(ctx, "the members of the consumer groups", err)
+	}
+	for i := range f.cluster.Groups {
+		g := &f.cluster.Groups[i]
+		d, found := resp[g.Name]
+		if !found || d.Err != nil {
+			continue // fetchConsumerProtocolGroups tries this group again
+		}
+		g.State, g.Assignor = d.State, d.Protocol
+		for _, m := range d.Members {
+			g.Members = append(g.Members, Member{ClientID: m.ClientID, IsStatic: m.InstanceID != nil})
+		}
+		one := kadm.DescribedGroups{g.Name: d}
+		g.Topics = append(append([]string{}, one.JoinTopics()...), one.AssignedPartitions().Topics()...)
+	}
+	return nil
+}
+
+// fetchConsumerProtocolGroups describes the groups that use the consumer protocol (KIP-848). The
+// classic DescribeGroups request reports such groups as dead or unknown.
+func (f *fetcher) fetchConsumerProtocolGroups(ctx context.Context) error {
+	for i := range f.cluster.Groups {
+		g := &f.cluster.Groups[i]
+		if len(g.Members) > 0 || g.State == "Empty" {
+			continue
+		}
+		resp, err := f.admin.DescribeConsumerGroups(ctx, g.Name)
+		if err != nil {
+			if ctx.Err() != nil {
+				return contextError(ctx, f.cluster.Address)
+			}
+			continue // the brokers do not support KIP-848
+		}
+		d, found := resp[g.Name]
+		if !found || d.Err != nil {
+			continue
+		}
+		g.UsesConsumerProtocol, g.State, g.Assignor = true, d.State, d.AssignorName
+		for _, m := range d.Members {
+			g.Members = append(g.Members, Member{ClientID: m.ClientID, IsStatic: m.InstanceID != nil})
+			g.Topics = append(g.Topics, m.SubscribedTopics...)
+			g.Topics = append(g.Topics, m.Assignment.Topics()...)
+		}
+	}
+	return nil
+}
+
+// fetchGroupLag reads each group's committed offsets and computes its lag per partition.
+func (f *fetcher) fetchGroupLag(ctx context.Context) error {
+	var names []string
+	for i := range f.cluster.Groups {
+		names = append(names, f.cluster.Groups[i].Name)
+	}
+	all := f.admin.FetchManyOffsets(ctx, names...)
+	for i := range f.cluster.Groups {
+		g := &f.cluster.Groups[i]
+		commits := all[g.Name]
+		if commits.Err != nil {
+			if err := f.handleRequestError(ctx, "what group "+g.Name+" has committed", commits.Err); err != nil {
+				return err
+			}
+			continue
+		}
+		for _, o := range commits.Fetched.Sorted() {
+			end := f.logEndOffset(o.Topic, o.Partition)
+			if o.Err != nil || o.At < 0 || end < 0 {
+				continue
+			}
+			g.Topics = append(g.Topics, o.Topic)
+			g.Lag = append(g.Lag, PartitionLag{Topic: o.Topic, Partition: o.Partition, Records: max(0, end-o.At)})
+		}
+		slices.Sort(g.Topics)
+		g.Topics = slices.Compact(g.Topics)
+	}
+	return nil
+}
+
+// logEndOffset returns a partition's log end offset in the first sample, or Unknown.
+func (f *fetcher) logEndOffset(topic string, partition int32) int64 {
+	for i := range f.cluster.Topics {
+		if t := &f.cluster.Topics[i]; t.Name == topic && int(partition) < len(t.Partitions) {
+			return t.Partitions[partition].EndOffset
+		}
+	}
+	return Unknown
+}

@@ -1,0 +1,261 @@
+package describe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafkasim/kafkasim/harness/login"
+)
+
+// brokerTimeout is how long a broker may take to accept a connection or to respond.
+const brokerTimeout = 10 * time.Second
+
+// Fetch describes the cluster that the broker at address (HOST:PORT) belongs to. It sends only read
+// requests. If sampleInterval is positive, it samples the log end offsets a second time after that
+// interval.
+//
+// Details that cannot be fetched are listed in Cluster.Unavailable. An error means that there is
+// nothing to describe; its message is one sentence that gives the reason.
+func Fetch(ctx context.Context, address string, credentials login.Login, sampleInterval time.Duration) (*Cluster, error) {
+	if err := checkReachable(ctx, address, credentials); err != nil {
+		return nil, err
+	}
+	client, err := kgo.NewClient(append(
+		credentials.Options(),
+		kgo.SeedBrokers(address), kgo.ClientID("kafkasim"), kgo.RequestTimeoutOverhead(brokerTimeout),
+		kgo.RequestRetries(2), kgo.RetryTimeout(2*brokerTimeout), kgo.DisableClientMetrics(),
+	)...)
+	if err != nil {
+		return nil, fmt.Errorf("%s cannot be asked: %w", address, err)
+	}
+	defer client.Close()
+	f := &fetcher{
+		client: client, admin: kadm.NewClient(client), credentials: credentials, brokerAddresses: map[int32]string{},
+		cluster: &Cluster{Address: address, FetchedAt: time.Now(), ELRVersion: Unknown},
+	}
+	if err := f.fetchMetadata(ctx); err != nil {
+		return nil, err
+	}
+	for _, fetch := range []func(context.Context) error{
+		f.fetchLogOffsets, f.fetchQuorumVoters, f.fetchBrokerConfigs, f.fetchTopicConfigs, f.fetchLogSizes, f.fetchClassicGroups, f.fetchConsumerProtocolGroups, f.fetchGroupLag,
+	} {
+		if err := fetch(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if f.clusterAccessDenied {
+		f.cluster.Unavailable = append(f.cluster.Unavailable, "topics and groups that no ACL lets this user describe: there may be some")
+	}
+	if sampleInterval > 0 {
+		if err := f.resampleEndOffsets(ctx, sampleInterval); err != nil {
+			return nil, err
+		}
+	}
+	return f.cluster, nil
+}
+
+// checkReachable checks that address accepts connections and, if TLS is configured, that the
+// handshake succeeds.
+func checkReachable(ctx context.Context, address string, credentials login.Login) error {
+	conn, err := credentials.Dial(ctx, "tcp", address)
+	if err == nil {
+		_ = conn.Close() // the broker may have closed the connection already
+		return nil
+	}
+	if ctx.Err() != nil {
+		return contextError(ctx, address)
+	}
+	if why := login.Explain(err); why != "" {
+		return fmt.Errorf("what answers at %s %s", address, why)
+	}
+	var dnsErr *net.DNSError
+	var netErr net.Error
+	switch {
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return fmt.Errorf("no broker answers at %s: the connection is refused", address)
+	case errors.As(err, &dnsErr):
+		return fmt.Errorf("no broker answers at %s: there is no host of this name", address)
+	case errors.As(err, &netErr) && netErr.Timeout():
+		return fmt.Errorf("no broker answers at %s: no connection within %v", address, brokerTimeout)
+	}
+	return fmt.Errorf("no broker answers at %s: %w", address, err)
+}
+
+// contextError returns a timeout message if ctx passed its deadline, and ctx.Err() otherwise.
+func contextError(ctx context.Context, address string) error {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("the cluster at %s did not answer in time", address)
+	}
+	return ctx.Err()
+}
+
+// A fetcher holds the clients and the partial result of one Fetch call.
+type fetcher struct {
+	client          *kgo.Client
+	admin           *kadm.Client
+	credentials     login.Login
+	cluster         *Cluster
+	brokerAddresses map[int32]string // HOST:PORT by broker ID
+	firstSampleAt   time.Time        // when the log end offsets were first requested
+	// clusterAccessDenied is set if the user may not describe the cluster. Topics and groups that
+	// the user may not describe are then omitted from responses without an error.
+	clusterAccessDenied bool
+}
+
+// fetchMetadata reads the data that every description needs: the supported API versions, the
+// brokers and the topics.
+func (f *fetcher) fetchMetadata(ctx context.Context) error {
+	c := f.cluster
+	req := kmsg.NewPtrApiVersionsRequest()
+	req.ClientSoftwareName, req.ClientSoftwareVersion = "kafkasim", "1"
+	if _, err := f.client.SeedBrokers()[0].Request(ctx, req); err != nil {
+		return f.firstRequestError(ctx, err)
+	}
+	metadata, err := f.admin.Metadata(ctx)
+	if err != nil {
+		return f.firstRequestError(ctx, err)
+	}
+	c.ID = metadata.Cluster
+	for _, b := range metadata.Brokers {
+		broker := Broker{ID: b.NodeID}
+		if b.Rack != nil {
+			broker.Rack = *b.Rack
+		}
+		c.Brokers = append(c.Brokers, broker)
+		f.brokerAddresses[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+	}
+	slices.SortFunc(c.Brokers, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
+	for _, t := range metadata.Topics.Sorted() {
+		topic := Topic{Name: t.Topic, Internal: t.IsInternal || strings.HasPrefix(t.Topic, "__")}
+		for _, p := range t.Partitions.Sorted() {
+			topic.Partitions = append(topic.Partitions, Partition{Replicas: p.Replicas, StartOffset: Unknown, EndOffset: Unknown, SecondEndOffset: Unknown, SizeBytes: Unknown})
+		}
+		if t.Err != nil {
+			f.recordUnavailable("topic "+t.Topic, t.Err)
+		}
+		c.Topics = append(c.Topics, topic)
+	}
+	if len(c.Brokers) == 0 {
+		return fmt.Errorf("%s names no brokers", c.Address)
+	}
+	return f.fetchVersions(ctx)
+}
+
+// firstRequestError explains why an initial request failed: either the server is not a Kafka
+// broker, or it requires different credentials.
+func (f *fetcher) firstRequestError(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return contextError(ctx, f.cluster.Address)
+	}
+	var netErr net.Error
+	if errors.As(err, &netErr) && netErr.Timeout() || errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("what listens at %s did not answer a request of Kafka's within %v: is it a broker?", f.cluster.Address, brokerTimeout)
+	}
+	if why := login.Explain(err); why != "" {
+		return fmt.Errorf("what answers at %s %s", f.cluster.Address, why)
+	}
+	return fmt.Errorf("what answers at %s does not speak Kafka's protocol, or wants another security.protocol than %s, which --command-config FILE says as for Kafka's own tools (%w)",
+		f.cluster.Address, f.credentials.Protocol(), err)
+}
+
+// fetchVersions reads each broker's API versions and finalized feature levels.
+func (f *fetcher) fetchVersions(ctx context.Context) error {
+	c := f.cluster
+	all, err := f.admin.ApiVersions(ctx)
+	if err != nil {
+		return f.handleRequestError(ctx, "the brokers' versions", err)
+	}
+	for _, v := range all.Sorted() {
+		if v.Err != nil {
+			return f.unreachableBrokerError(ctx, v.NodeID, v.Err)
+		}
+		if guess := v.VersionGuess(); c.SoftwareVersion == "" {
+			c.SoftwareVersion = guess
+		} else if c.SoftwareVersion != guess {
+			c.Unavailable = append(c.Unavailable, fmt.Sprintf("one version for all: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion))
+		}
+		raw := v.Raw()
+		if raw == nil || raw.FinalizedFeaturesEpoch < 0 {
+			continue
+		}
+		c.ELRVersion = 0 // brokers omit features at level 0
+		for _, feature := range raw.FinalizedFeatures {
+			switch feature.Name {
+			case "metadata.version":
+				c.MetadataVersion = feature.MaxVersionLevel
+			case "eligible.leader.replicas.version":
+				c.ELRVersion = max(c.ELRVersion, feature.MaxVersionLevel)
+			}
+		}
+	}
+	return nil
+}
+
+// unreachableBrokerError returns the error for a broker that appears in the metadata but does not
+// respond, typically because its advertised address is meant for another network.
+func (f *fetcher) unreachableBrokerError(ctx context.Context, id int32, err error) error {
+	if ctx.Err() != nil {
+		return contextError(ctx, f.cluster.Address)
+	}
+	return fmt.Errorf("the cluster says that broker %d is at %s, where it does not answer from here: %w", id, f.brokerAddresses[id], err)
+}
+
+// handleRequestError records that a detail could not be fetched. It returns an error only if ctx is
+// done.
+func (f *fetcher) handleRequestError(ctx context.Context, what string, err error) error {
+	if ctx.Err() != nil {
+		return contextError(ctx, f.cluster.Address)
+	}
+	f.recordUnavailable(what, err)
+	return nil
+}
+
+func (f *fetcher) recordUnavailable(what string, err error) {
+	why := err.Error()
+	switch {
+	case errors.Is(err, io.EOF):
+		why = "the connection was closed"
+	case errors.Is(err, kerr.ClusterAuthorizationFailed):
+		why = "no ACL lets this user describe the cluster"
+		f.clusterAccessDenied = true
+	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.GroupAuthorizationFailed):
+		why = "no ACL lets this user describe them"
+	}
+	f.cluster.Unavailable = append(f.cluster.Unavailable, what+": "+why)
+}
+
+// resampleEndOffsets reads the log end offsets a second time, sampleInterval after the first
+// sample.
+func (f *fetcher) resampleEndOffsets(ctx context.Context, sampleInterval time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return contextError(ctx, f.cluster.Address)
+	case <-time.After(sampleInterval - time.Since(f.firstSampleAt)):
+	}
+	elapsed := time.Since(f.firstSampleAt)
+	ends, err := f.admin.ListEndOffsets(ctx, f.userTopicNames()...)
+	if err != nil {
+		return f.handleRequestError(ctx, "the ends of the logs, the second time", err)
+	}
+	f.cluster.SampleInterval = elapsed.Round(time.Millisecond)
+	for i := range f.cluster.Topics {
+		t := &f.cluster.Topics[i]
+		for p := range t.Partitions {
+			t.Partitions[p].SecondEndOffset = listedOffset(ends, t.Name, p)
+		}
+	}
+	return nil
+}

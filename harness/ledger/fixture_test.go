@@ -1,0 +1,282 @@
+package ledger_test
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/ledger"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// basicScenario is a small scenario with one producer, one topic and one group of two consumers.
+const basicScenario = `
+scenario: story
+duration: 10 s
+drain: 10 s
+warmup: 0 s
+cluster: {kafka: "4.3", brokers: 3, controllers: 1, hardware: container}
+topics:
+  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}
+producers:
+  - {name: p, topic: events, rate: 10/s, record_size: 100 B, client: franz-go, config: {acks: ACKS}}
+consumers:
+  - {group: g, topics: [events], members: 2, protocol: eager, processing: {time: 1 ms}, client: franz-go}
+faults: FAULTS
+`
+
+// runStartTime returns the wall-clock time of scenario time 0 in all synthetic runs.
+func runStartTime() time.Time { return time.Unix(1_800_000_000, 0) }
+
+// A syntheticRun builds the observations of a run by hand: the client journals and the history of
+// the cluster.
+type syntheticRun struct {
+	*testing.T
+	observed *ledger.Observations
+}
+
+// newBasicRun returns a run of basicScenario. Initially brokers 1 and 2 lead the two partitions,
+// all replicas are in sync and no records are sent. By default each consumer owns one partition.
+// The run ends 1 s after the load.
+func newBasicRun(t *testing.T, acks, faults string) *syntheticRun {
+	t.Helper()
+	return newRunFromYAML(t, strings.NewReplacer("ACKS", acks, "FAULTS", faults).Replace(basicScenario))
+}
+
+func newRunFromYAML(t *testing.T, source string) *syntheticRun {
+	t.Helper()
+	spec, problems := scenarios.Parse("story.yaml", []byte(source), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	s := &syntheticRun{T: t, observed: &ledger.Observations{
+		Spec: spec, Grid: result.Grid{Step: 500 * time.Millisecond, Count: 40},
+		Zero: runStartTime(), LoadEnd: runStartTime().Add(spec.Duration), End: runStartTime().Add(spec.Duration + time.Second),
+		Logs: map[ledger.Partition][]ledger.LogRecord{}, LogStart: map[ledger.Partition]int64{},
+		LogEnd: map[ledger.Partition]int64{}, Committed: map[int]map[ledger.Partition]int64{},
+	}}
+	// An unconsumed offset keeps the run from ending early.
+	s.observed.LogEnd[ledger.Partition{Partition: 1}] = 1
+	for p := range spec.Producers {
+		s.observed.ScheduledTimes = append(s.observed.ScheduledTimes, make([][]time.Duration, spec.Producers[p].Instances))
+	}
+	for topic := range spec.Topics {
+		for p := range spec.Topics[topic].Partitions {
+			s.addPartitionChange(-5*time.Second, topic, p, metadatalog.PartitionRegistration{
+				Leader: int32(p%3) + 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3},
+			})
+		}
+	}
+	for at := -time.Second; at < spec.Duration+spec.Drain; at += 40 * time.Millisecond {
+		s.observed.Clocks = append(s.observed.Clocks, ledger.ClockSample{Wall: runStartTime().Add(at), Monotonic: at + time.Hour})
+		for p := range spec.Topics[0].Partitions {
+			s.addWatermark(at, p, p%3+1, 0)
+		}
+	}
+	return s
+}
+
+// addPartitionChange adds a partition registration that takes effect at the given time, one append
+// linger after the controller created it.
+func (s *syntheticRun) addPartitionChange(at time.Duration, topic, partition int, r metadatalog.PartitionRegistration) {
+	h := &s.observed.MetadataHistory
+	c := metadatalog.Change{
+		At: runStartTime().Add(at - 25*time.Millisecond), Kind: metadatalog.PartitionRegistered, Topic: s.observed.Spec.Topics[topic].Name,
+		Partition: int32(partition), PartitionRegistration: r,
+	}
+	if before, known := h.PartitionAt(c.At, c.Topic, c.Partition); known {
+		c.Kind, c.Previous = metadatalog.PartitionChanged, before
+	}
+	h.Changes = append(h.Changes, c)
+}
+
+// addWatermark records that a broker reported a high watermark.
+func (s *syntheticRun) addWatermark(at time.Duration, partition, leader int, hw int64) {
+	s.observed.Watermarks = append(s.observed.Watermarks, ledger.Watermark{
+		At: runStartTime().Add(at), Partition: ledger.Partition{Partition: int32(partition)}, HW: hw, Leader: leader,
+	})
+}
+
+// A clientJournal writes the journal of one incarnation of a client process.
+type clientJournal struct {
+	run   *syntheticRun
+	index int
+}
+
+func (s *syntheticRun) addJournal(role string, index, member, incarnation int) clientJournal {
+	s.observed.Journals = append(s.observed.Journals, journal.File{Header: journal.Header{Role: role, Index: index, Member: member, Incarnation: incarnation}})
+	return clientJournal{s, len(s.observed.Journals) - 1}
+}
+
+// addProducer starts the journal of one incarnation of the producer.
+func (s *syntheticRun) addProducer(incarnation int) clientJournal {
+	return s.addJournal(journal.RoleProducer, 0, 0, incarnation)
+}
+
+// addConsumer starts the journal of a consumer's first incarnation. The owned partitions are
+// assigned to it before time 0.
+func (s *syntheticRun) addConsumer(number int, owned ...int32) clientJournal {
+	l := s.addJournal(journal.RoleConsumer, 0, number, 0)
+	l.addEntry(-8*time.Second, journal.Entry{Kind: journal.Ready})
+	for _, p := range owned {
+		l.addEntry(-3*time.Second, journal.Entry{Kind: journal.Assigned, Partition: p, Generation: 1})
+	}
+	return l
+}
+
+func (l clientJournal) addEntry(at time.Duration, e journal.Entry) {
+	e.At = runStartTime().Add(at).UnixNano()
+	file := &l.run.observed.Journals[l.index]
+	file.Entries = append(file.Entries, e)
+}
+
+// send schedules the producer's next record at the given time and sends it without delay.
+func (l clientJournal) send(at time.Duration) journal.RecordID {
+	list := &l.run.observed.ScheduledTimes[0][0]
+	*list = append(*list, at)
+	id := journal.RecordID{Sequence: uint64(len(*list) - 1)}
+	l.addEntry(at, journal.Entry{Kind: journal.Sent, ID: id, ScheduledAt: runStartTime().Add(at).UnixNano()})
+	return id
+}
+
+func (l clientJournal) ack(at time.Duration, id journal.RecordID, partition int32, offset int64) {
+	l.addEntry(at, journal.Entry{Kind: journal.Acked, ID: id, Partition: partition, Offset: offset})
+}
+
+func (l clientJournal) fail(at time.Duration, id journal.RecordID, partition int32, code int16) {
+	l.addEntry(at, journal.Entry{Kind: journal.Failed, ID: id, Partition: partition, Code: code})
+}
+
+// consume polls consecutive records starting at offset and processes the first processedCount of
+// them, taking one millisecond each.
+func (l clientJournal) consume(at time.Duration, partition int32, offset int64, processedCount int, ids ...journal.RecordID) {
+	l.addEntry(at, journal.Entry{Kind: journal.Polled, Partition: partition, Offset: offset, Count: int32(len(ids))})
+	for i, id := range ids[:processedCount] {
+		l.addEntry(at+time.Duration(i+1)*time.Millisecond, journal.Entry{
+			Kind: journal.Processed, Partition: partition, Offset: offset + int64(i), ID: id,
+		})
+	}
+}
+
+// shutDown records a clean shutdown of the client after the run. A producer reports that it sent
+// all its scheduled records.
+func (l clientJournal) shutDown() {
+	at := l.run.observed.End.Sub(runStartTime()) + time.Second
+	l.addEntry(at, journal.Entry{Kind: journal.Leaving})
+	if h := l.run.observed.Journals[l.index].Header; h.Role == journal.RoleProducer {
+		for i, list := range l.run.observed.ScheduledTimes[h.Index] {
+			id := journal.RecordID{Producer: uint16(h.Index), Instance: uint16(i), Sequence: uint64(len(list))}
+			l.addEntry(at, journal.Entry{Kind: journal.Ended, ID: id})
+		}
+		return
+	}
+	l.addEntry(at, journal.Entry{Kind: journal.Ended})
+}
+
+// setFinalLog sets the records that a partition's log holds at the end of the run.
+func (s *syntheticRun) setFinalLog(partition int32, ids ...journal.RecordID) {
+	at := ledger.Partition{Partition: partition}
+	for i, id := range ids {
+		s.observed.Logs[at] = append(s.observed.Logs[at], ledger.LogRecord{Offset: s.observed.LogStart[at] + int64(i), ID: id})
+	}
+	s.observed.LogEnd[at] = s.observed.LogStart[at] + int64(len(ids))
+}
+
+// addIdleClients adds an idle producer and idle consumers for the clients that have no journal yet.
+func (s *syntheticRun) addIdleClients() {
+	roles := map[string]int{}
+	for _, f := range s.observed.Journals {
+		roles[f.Header.Role]++
+	}
+	if roles[journal.RoleProducer] == 0 {
+		s.addProducer(0).shutDown()
+	}
+	for m := roles[journal.RoleConsumer]; len(s.observed.Spec.Groups) > 0 && m < s.observed.Spec.Groups[0].Members; m++ {
+		s.addConsumer(m+1, int32(m)).shutDown()
+	}
+}
+
+// analyzeWithIdleClients adds idle clients where journals are missing and returns the result of the
+// run.
+func (s *syntheticRun) analyzeWithIdleClients() testResult {
+	s.Helper()
+	s.addIdleClients()
+	return s.analyze()
+}
+
+// A testResult is the result of a synthetic run, with helpers for assertions.
+type testResult struct {
+	*testing.T
+	result.Replication
+}
+
+func (s *syntheticRun) analyze() testResult {
+	s.Helper()
+	r, err := ledger.Analyze(s.observed)
+	if err != nil {
+		s.Fatal(err)
+	}
+	return testResult{s.T, r}
+}
+
+// observation returns the observation with the given name, and fails the test if there is none.
+func (t testResult) observation(name string) result.Observation {
+	t.Helper()
+	for _, o := range t.Observations {
+		if o.Name == name {
+			return o
+		}
+	}
+	t.Fatalf("there is no %s", name)
+	return result.Observation{}
+}
+
+// seriesValues returns the values of the named time series, and fails the test if there is none.
+func (t testResult) seriesValues(name string) []float64 {
+	t.Helper()
+	for _, s := range t.Series {
+		if s.Name == name {
+			return s.Values
+		}
+	}
+	t.Fatalf("there is no series %s", name)
+	return nil
+}
+
+func (t testResult) checkValues(values map[string]float64) {
+	t.Helper()
+	for name, want := range values {
+		o := t.observation(name)
+		if math.IsNaN(want) {
+			if o.Observed {
+				t.Errorf("%s = %v, want nothing", name, o.Value)
+			}
+			continue
+		}
+		if !o.Observed || math.Abs(o.Value-want) > 1e-9 {
+			t.Errorf("%s = %v (observed %v), want %v", name, o.Value, o.Observed, want)
+		}
+	}
+}
+
+// checkRecordCounts checks the total of every records.* metric. Metrics that are not in want must
+// be 0.
+func (t testResult) checkRecordCounts(want map[string]float64) {
+	t.Helper()
+	for _, o := range t.Observations {
+		short, found := strings.CutPrefix(o.Name, "records.")
+		if !found || strings.Contains(short, "{") {
+			continue
+		}
+		if o.Value != want[short] {
+			t.Errorf("%s = %v, want %v", o.Name, o.Value, want[short])
+		}
+	}
+}
+
+// ms returns a duration of n milliseconds.
+func ms(n int) time.Duration { return time.Duration(n) * time.Millisecond }

@@ -1,0 +1,139 @@
+package measure
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/kafkasim/kafkasim/harness/cluster"
+	"github.com/kafkasim/kafkasim/harness/fault"
+	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/ledger"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
+)
+
+// idleSampleDuration is how long the CPU usage of an idle cluster is sampled.
+const idleSampleDuration = 3 * time.Second
+
+// recordGCStats reads the brokers' GC logs and records, for each garbage collection during the
+// load, the CPU time since the previous one and the length of the pause. It also records the
+// overhead CPU usage. It does nothing if the scenario has faults.
+func (r *repetition) recordGCStats(ctx context.Context) error {
+	if len(r.spec.Faults) > 0 {
+		return nil
+	}
+	r.recordOverheadCPU()
+	for _, n := range r.testbed.cluster.Nodes() {
+		if !n.IsBroker() {
+			continue
+		}
+		log, err := n.Logs(ctx)
+		if err != nil {
+			return err
+		}
+		last, lastKnown := time.Duration(0), false
+		for _, c := range metadatalog.GCPauses(log) {
+			used, known := cpuTimeAt(r.observed.Usage, n.ID(), c.End)
+			if known && lastKnown && c.End.After(r.observed.Zero.Add(r.spec.Warmup)) && c.End.Before(r.observed.LoadEnd) {
+				r.readings.GCIntervals = append(r.readings.GCIntervals, max(0, used-last-c.Duration))
+				r.readings.GCPauses = append(r.readings.GCPauses, c.Duration)
+			}
+			last, lastKnown = used, known
+		}
+	}
+	return nil
+}
+
+// recordIdleCPU records how many cores each broker uses while its clients are connected but idle.
+// It must run after the load: before the load, the JIT compiler is still working on the brokers'
+// idle code paths, which doubles the usage.
+func (r *repetition) recordIdleCPU(ctx context.Context) error {
+	sampleBrokers := func() (all []cluster.Usage, err error) {
+		for _, n := range r.testbed.cluster.Nodes() {
+			if !n.IsBroker() {
+				continue
+			}
+			usage, err := n.Usage(ctx)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, usage)
+		}
+		return all, nil
+	}
+	r.logStage("at rest")
+	before, err := sampleBrokers()
+	if err != nil || !fault.SleepUntil(ctx, time.Now().Add(idleSampleDuration)) {
+		return errors.Join(err, ctx.Err())
+	}
+	after, err := sampleBrokers()
+	if err != nil {
+		return err
+	}
+	for i := range before {
+		used, elapsed := after[i].CPU-before[i].CPU, after[i].At.Sub(before[i].At)
+		r.readings.IdleCores = append(r.readings.IdleCores, used.Seconds()/elapsed.Seconds())
+	}
+	return nil
+}
+
+// recordOverheadCPU records how many cores were used during the load by neither brokers nor
+// clients, that is, by the kernel, the container engine, dedicated controllers and this process.
+// Unrelated processes are excluded, because their usage is interference and not reproducible.
+func (r *repetition) recordOverheadCPU() {
+	type cpuSample struct {
+		at               time.Time
+		machine, brokers time.Duration // cumulative CPU time
+	}
+	var first, last cpuSample
+	for _, c := range r.observed.Clocks {
+		if c.TotalCPU == 0 || c.Wall.Before(r.observed.Zero) || c.Wall.After(r.observed.LoadEnd) {
+			continue
+		}
+		now, known := cpuSample{at: c.Wall, machine: c.TotalCPU - c.ExternalCPU}, true
+		for b := range r.spec.Clusters[0].Brokers {
+			used, usedKnown := cpuTimeAt(r.observed.Usage, b+1, c.Wall)
+			now.brokers += used
+			known = known && usedKnown
+		}
+		if !known {
+			continue
+		}
+		if first.at.IsZero() {
+			first = now
+		}
+		last = now
+	}
+	if !last.at.After(first.at) {
+		return
+	}
+	var clients time.Duration
+	for i := range r.observed.Journals {
+		for _, e := range r.observed.Journals[i].Entries {
+			if e.Kind == journal.ResourceUsage {
+				clients += time.Duration(e.Offset)
+			}
+		}
+	}
+	overhead := last.machine - first.machine - (last.brokers - first.brokers)
+	cores := overhead.Seconds()/last.at.Sub(first.at).Seconds() - clients.Seconds()/r.observed.LoadEnd.Sub(r.observed.Zero).Seconds()
+	r.readings.OverheadCores = append(r.readings.OverheadCores, max(0, cores))
+}
+
+// cpuTimeAt returns a node's cumulative CPU time at the given instant, interpolated linearly
+// between two samples. The value is unknown before the first sample and after the last.
+func cpuTimeAt(usage []ledger.UsageSample, node int, at time.Time) (used time.Duration, known bool) {
+	var before *ledger.UsageSample
+	for i := range usage {
+		s := &usage[i]
+		if s.Node != node {
+			continue
+		}
+		if before != nil && !at.Before(before.At) && at.Before(s.At) {
+			share := float64(at.Sub(before.At)) / float64(s.At.Sub(before.At))
+			return before.CPU + time.Duration(share*float64(s.CPU-before.CPU)), true
+		}
+		before = s
+	}
+	return 0, false
+}

@@ -1,0 +1,60 @@
+package measure
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/ledger"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// TestCPUTimeIsInterpolatedBetweenSamples uses samples of two nodes, taken one second apart.
+func TestCPUTimeIsInterpolatedBetweenSamples(t *testing.T) {
+	t.Parallel()
+	zero := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
+	var usage []ledger.UsageSample
+	for i := range 3 {
+		at := zero.Add(time.Duration(i) * time.Second)
+		usage = append(usage, ledger.UsageSample{At: at, Node: 1, CPU: time.Duration(i*i) * time.Second}, ledger.UsageSample{At: at, Node: 2, CPU: time.Hour})
+	}
+	for _, c := range []struct {
+		at, want time.Duration
+		known    bool
+	}{{-1, 0, false}, {0, 0, true}, {250 * time.Millisecond, 250 * time.Millisecond, true}, {1500 * time.Millisecond, 2500 * time.Millisecond, true}, {2 * time.Second, 0, false}} {
+		if got, known := cpuTimeAt(usage, 1, zero.Add(c.at)); got != c.want || known != c.known {
+			t.Errorf("after %v node 1 had used %v (known: %v), want %v (%v)", c.at, got, known, c.want, c.known)
+		}
+	}
+}
+
+// TestOverheadCPUExcludesBrokersAndClients models 10 s of load with 20 s of host CPU time: 5 s for
+// other virtual machines, 5 s for each of two brokers and 2 s for each of two clients. The
+// remaining 1 s is overhead.
+func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
+	t.Parallel()
+	zero := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
+	r := repetition{spec: &scenario.Spec{Clusters: []scenario.Cluster{{Brokers: make([]scenario.Broker, 2)}}}}
+	r.observed.Zero, r.observed.LoadEnd = zero, zero.Add(10*time.Second)
+	for i := -2; i <= 12; i++ {
+		at, elapsed := zero.Add(time.Duration(i)*time.Second), time.Duration(i+2)*time.Second
+		r.observed.Clocks = append(r.observed.Clocks, ledger.ClockSample{Wall: at, TotalCPU: time.Hour + elapsed*2, ExternalCPU: elapsed / 2})
+		for node := 1; node <= 2 && i < 10; node++ { // brokers are not sampled after the load
+			r.observed.Usage = append(r.observed.Usage, ledger.UsageSample{At: at, Node: node, CPU: elapsed / 2})
+		}
+	}
+	client := journal.File{Entries: []journal.Entry{{Kind: journal.Ready, Offset: 7}, {Kind: journal.ResourceUsage, Offset: int64(2 * time.Second)}}}
+	r.observed.Journals = []journal.File{client, client}
+	r.recordOverheadCPU()
+	if got := r.readings.OverheadCores; len(got) != 1 || math.Abs(got[0]-0.1) > 1e-9 {
+		t.Errorf("%v processors, want 0.1", got)
+	}
+	// No overhead is recorded if the host does not report its CPU time.
+	for i := range r.observed.Clocks {
+		r.observed.Clocks[i].TotalCPU = 0
+	}
+	if r.recordOverheadCPU(); len(r.readings.OverheadCores) != 1 {
+		t.Errorf("%v processors of a machine that does not say", r.readings.OverheadCores)
+	}
+}

@@ -1,0 +1,149 @@
+package measure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/kafkasim/kafkasim/harness/cluster"
+	"github.com/kafkasim/kafkasim/harness/fault"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// HostMeasurements holds the properties of a machine that can be measured directly on a healthy
+// cluster, without fitting a model.
+type HostMeasurements struct {
+	BrokerStartTimes []time.Duration // time from a broker's process start until it follows its partitions' leaders
+	ClientCPU        []time.Duration // CPU time per request, one value per client process
+	JavaCPU          []time.Duration // CPU time per request, one value per Java client process
+	IdleCores        []float64       // cores used while no records were sent, one value per broker
+	OverheadCores    []float64       // cores used during the load by neither brokers nor clients
+	GCIntervals      []time.Duration // broker CPU time between consecutive garbage collections
+	GCPauses         []time.Duration // pause caused by each garbage collection
+}
+
+// add appends the measurements of another repetition.
+func (r *HostMeasurements) add(o *HostMeasurements) {
+	r.BrokerStartTimes = append(r.BrokerStartTimes, o.BrokerStartTimes...)
+	r.ClientCPU = append(r.ClientCPU, o.ClientCPU...)
+	r.IdleCores = append(r.IdleCores, o.IdleCores...)
+	r.OverheadCores = append(r.OverheadCores, o.OverheadCores...)
+	r.GCIntervals = append(r.GCIntervals, o.GCIntervals...)
+	r.GCPauses = append(r.GCPauses, o.GCPauses...)
+}
+
+// MeasureHealthy measures a scenario without faults, like Measure, and then measures broker startup
+// time by gracefully restarting each broker of the idle cluster in turn. The generic warm-up is
+// skipped, so the scenario's own warm-up must include the full load.
+func MeasureHealthy(ctx context.Context, spec *scenario.Spec, o Options) (set *result.Set, measured HostMeasurements, err error) {
+	o.specIncludesWarmup = true
+	set, err = measureThen(ctx, spec, o, func(ctx context.Context, l *liveCluster) (err error) {
+		measured = l.readings
+		if o.JavaSpec != nil {
+			if measured.JavaCPU, err = l.measureJavaCPU(ctx, o); err != nil {
+				return err
+			}
+		}
+		measured.BrokerStartTimes, err = l.measureBrokerStarts(ctx)
+		return err
+	})
+	return set, measured, err
+}
+
+// measureJavaCPU runs Options.JavaSpec on the otherwise idle cluster and returns the CPU time per
+// request of each Java client process.
+func (l *liveCluster) measureJavaCPU(ctx context.Context, o Options) ([]time.Duration, error) {
+	a, err := newAdmin(o.JavaSpec, l.cluster.BootstrapServers())
+	if err != nil {
+		return nil, err
+	}
+	defer a.close()
+	o.RawDataDir = ""
+	r := &repetition{spec: o.JavaSpec, options: &o, logStage: func(string) {}}
+	_, err = r.run(ctx, &liveCluster{admin: a, cluster: l.cluster})
+	return r.readings.ClientCPU, err
+}
+
+// restartTimeout limits how long a broker may take to stop or to start again.
+const restartTimeout = 60 * time.Second
+
+// startupPollInterval is how often the log of a starting broker is checked.
+const startupPollInterval = 250 * time.Millisecond
+
+// measureBrokerStarts restarts every broker and returns the startup times. The cluster has not
+// fully recovered when it returns. After a controlled shutdown, a broker cannot register again
+// until its last session expires (BrokerHeartbeatTracker.java), but the next restart need not wait
+// for that as long as the partitions have another in-sync replica.
+func (l *liveCluster) measureBrokerStarts(ctx context.Context) (took []time.Duration, err error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(l.cluster.Nodes()))*restartTimeout)
+	defer cancel()
+	for _, n := range l.cluster.Nodes() {
+		if !n.IsBroker() {
+			continue
+		}
+		if err := l.waitUntilSafeToStop(ctx, n); err != nil {
+			return nil, err
+		}
+		t, err := l.timeRestart(ctx, n)
+		if err != nil {
+			return nil, err
+		}
+		took = append(took, t)
+	}
+	return took, nil
+}
+
+// waitUntilSafeToStop waits until every replicated partition has an in-sync replica on a broker
+// other than n.
+func (l *liveCluster) waitUntilSafeToStop(ctx context.Context, n *cluster.Node) error {
+	for {
+		details, err := l.kadm.ListTopicsWithInternal(ctx)
+		isSoleISRMember := false
+		details.EachPartition(func(p kadm.PartitionDetail) {
+			hasOtherISRMember := slices.ContainsFunc(p.ISR, func(id int32) bool { return id != int32(n.ID()) })
+			isSoleISRMember = isSoleISRMember || len(p.Replicas) > 1 && !hasOtherISRMember
+		})
+		if err == nil && !isSoleISRMember {
+			return nil
+		}
+		if !fault.SleepUntil(ctx, time.Now().Add(pollInterval)) {
+			return fmt.Errorf("no other broker came to have all that %s has: %w", n, errors.Join(ctx.Err(), err))
+		}
+	}
+}
+
+// timeRestart restarts a broker and returns the time from its process start until it became a
+// follower.
+func (l *liveCluster) timeRestart(ctx context.Context, n *cluster.Node) (time.Duration, error) {
+	if _, err := n.Terminate(ctx); err != nil {
+		return 0, err
+	}
+	if _, err := n.WaitForExit(ctx); err != nil {
+		return 0, err
+	}
+	began, err := n.Start(ctx)
+	if err != nil {
+		return 0, err
+	}
+	for waited := time.Now(); time.Since(waited) < restartTimeout; {
+		log, err := n.Logs(ctx)
+		if err != nil {
+			return 0, err
+		}
+		for _, followed := range metadatalog.FetcherStartTimes(log) {
+			if followed.After(began) {
+				return followed.Sub(began), nil
+			}
+		}
+		if !fault.SleepUntil(ctx, time.Now().Add(startupPollInterval)) {
+			return 0, ctx.Err()
+		}
+	}
+	return 0, fmt.Errorf("%s was started and did not follow anybody within %s", n, restartTimeout)
+}

@@ -1,0 +1,164 @@
+package measure
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafkasim/kafkasim/harness/fault"
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// DescribePartitions returns the unfenced brokers and the state of all partitions. It sends a raw
+// metadata request each time to bypass the client's cache.
+func (a *admin) DescribePartitions(ctx context.Context) (serving []int, partitions []fault.Partition, err error) {
+	response, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, a.client)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, b := range response.Brokers {
+		serving = append(serving, int(b.NodeID))
+	}
+	names := a.topicNames()
+	for k, t := range response.Topics {
+		topic := slices.Index(names, *t.Topic)
+		for _, p := range t.Partitions {
+			partition := fault.Partition{Name: *t.Topic, TopicIndex: topic, Number: int(p.Partition), Leader: max(0, int(p.Leader)), Replicas: convertInts[int](p.Replicas), ISR: convertInts[int](p.ISR)}
+			if topic < 0 {
+				partition.TopicIndex, partition.ReplicationFactor = len(names)+k, len(partition.Replicas)
+			} else {
+				partition.ReplicationFactor = a.spec.Topics[topic].ReplicationFactor
+			}
+			partitions = append(partitions, partition)
+		}
+	}
+	slices.SortFunc(partitions, func(x, y fault.Partition) int { return cmp.Or(x.TopicIndex-y.TopicIndex, x.Number-y.Number) })
+	return serving, partitions, nil
+}
+
+// convertInts converts a slice of IDs to another integer type.
+func convertInts[To, From ~int | ~int32](ids []From) (converted []To) {
+	for _, id := range ids {
+		converted = append(converted, To(id))
+	}
+	return converted
+}
+
+// Reassign starts a partition reassignment, like kafka-reassign-partitions --execute.
+func (a *admin) Reassign(ctx context.Context, to []fault.Partition) error {
+	var request kadm.AlterPartitionAssignmentsReq
+	for _, p := range to {
+		request.Assign(p.Name, int32(p.Number), convertInts[int32](p.Replicas))
+	}
+	responses, err := a.kadm.AlterPartitionAssignments(ctx, request)
+	if err = errors.Join(err, responses.Error()); err != nil {
+		return fmt.Errorf("reassign partitions: %w", err)
+	}
+	return nil
+}
+
+// Throttle throttles replication like kafka-reassign-partitions --throttle: it sets the rate on
+// each broker involved and lists the throttled replicas on each topic. The returned function clears
+// the replica lists. The rates remain set, but then have no effect.
+func (a *admin) Throttle(ctx context.Context, rate unit.ByteRate, leaders, followers []fault.Partition) (func(context.Context) error, error) {
+	alterLists := func(ctx context.Context, op kadm.IncrementalOp) error {
+		return errors.Join(a.alterThrottledReplicas(ctx, op, "leader", leaders), a.alterThrottledReplicas(ctx, op, "follower", followers))
+	}
+	var brokers []int32
+	for _, p := range slices.Concat(leaders, followers) {
+		brokers = append(brokers, convertInts[int32](p.Replicas)...)
+	}
+	slices.Sort(brokers)
+	bytes := new(strconv.FormatInt(int64(rate), 10))
+	rates := []kadm.AlterConfig{{Name: "leader.replication.throttled.rate", Value: bytes}, {Name: "follower.replication.throttled.rate", Value: bytes}}
+	serving, _, err := a.DescribePartitions(ctx)
+	isDown := func(b int32) bool { return !slices.Contains(serving, int(b)) } // a broker's config can be altered only while it is up
+	if brokers = slices.DeleteFunc(slices.Compact(brokers), isDown); len(brokers) > 0 {
+		err = errors.Join(err, alterConfigsError(a.kadm.AlterBrokerConfigs(ctx, rates, brokers...)))
+	}
+	if err = errors.Join(err, alterLists(ctx, kadm.AppendConfig)); err != nil {
+		return nil, fmt.Errorf("throttle replicas: %w", err)
+	}
+	return func(ctx context.Context) error { return alterLists(ctx, kadm.SubtractConfig) }, nil
+}
+
+// alterThrottledReplicas adds replicas to, or removes them from, their topics' lists of throttled
+// replicas. The side is "leader" or "follower".
+func (a *admin) alterThrottledReplicas(ctx context.Context, op kadm.IncrementalOp, side string, partitions []fault.Partition) (err error) {
+	var replicas []string
+	for i, p := range partitions {
+		for _, b := range p.Replicas {
+			replicas = append(replicas, fmt.Sprintf("%d:%d", p.Number, b))
+		}
+		if len(replicas) > 0 && (i+1 == len(partitions) || partitions[i+1].Name != p.Name) {
+			change := kadm.AlterConfig{Op: op, Name: side + ".replication.throttled.replicas", Value: new(strings.Join(replicas, ","))}
+			err, replicas = errors.Join(err, alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.Name))), nil
+		}
+	}
+	return err
+}
+
+func alterConfigsError(responses kadm.AlterConfigsResponses, err error) error {
+	for _, response := range responses {
+		err = errors.Join(err, response.Err)
+	}
+	return err
+}
+
+// ElectPreferredLeaders requests a preferred leader election for all partitions.
+func (a *admin) ElectPreferredLeaders(ctx context.Context) error {
+	request := kmsg.NewPtrElectLeadersRequest()
+	request.ElectionType = 0 // preferred leader election
+	request.TimeoutMillis = int32(adminTimeout.Milliseconds())
+	if _, err := request.RequestWith(ctx, a.client); err != nil {
+		return fmt.Errorf("elect preferred leaders: %w", err)
+	}
+	return nil
+}
+
+// placeOnInitialBrokers returns t with a replica assignment that avoids the brokers that a fault
+// adds later. Those brokers run from the start, so Kafka's own placement would use them.
+func placeOnInitialBrokers(c *scenario.Cluster, t scenario.Topic) *scenario.Topic {
+	if c.Added == 0 || t.Assignment != nil {
+		return &t
+	}
+	var racks []string
+	for _, b := range c.InitialBrokers() {
+		racks = append(racks, b.Rack)
+	}
+	for _, replicas := range controller.PlaceReplicas(racks, t.Partitions, t.ReplicationFactor, rand.IntN) { //nolint:forbidigo // Kafka, whose place this takes, draws anew each time too
+		t.Assignment = append(t.Assignment, convertInts[int](replicas))
+	}
+	return &t
+}
+
+// operations converts a repetition's reassignment and restart tasks to times relative to the start
+// of the load.
+func (r *repetition) operations(tasks []fault.Task) (o tally.Operations) {
+	since := func(at time.Time) time.Duration { return at.Sub(r.observed.Zero) }
+	for _, t := range tasks {
+		task, list := tally.NewReplacementTask(since(t.Start)), &o.Reassignments
+		if t.FaultIndex >= 0 {
+			if task = tally.NewFaultTask(&r.spec.Faults[t.FaultIndex]); r.spec.Faults[t.FaultIndex].Move == nil {
+				list = &o.Restarts
+			}
+		}
+		if task.From = since(t.Start); !t.End.IsZero() {
+			task.To = since(t.End)
+		}
+		*list = append(*list, task)
+	}
+	return o
+}

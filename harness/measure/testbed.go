@@ -1,0 +1,381 @@
+package measure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/kafkasim/kafkasim/harness/cluster"
+	"github.com/kafkasim/kafkasim/harness/fault"
+	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/load"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// clientTimeout limits how long a client process may take to exit.
+const clientTimeout = 30 * time.Second
+
+// A testbed is a cluster and its client processes. The fault executor injects faults through it.
+type testbed struct {
+	*admin
+	cluster *cluster.Cluster
+	clients map[fault.ClientRef]*client
+}
+
+// A client is one producer, consumer, service instance or request generator. It outlives restarts
+// of its process.
+type client struct {
+	ctx        context.Context
+	launch     load.Launcher
+	plan       load.Plan
+	journalDir string
+
+	mutex        sync.Mutex    // guards the fields below
+	process      *load.Process // nil if the client has never been started
+	journalPaths []string      // one journal per incarnation
+	stopped      bool          // the process was killed or stopped on purpose
+}
+
+// start starts a new process for the client, with a new journal.
+func (c *client) start() error {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if err := c.countPublished(); err != nil {
+		return err
+	}
+	c.plan.Life = len(c.journalPaths)
+	c.plan.Journal = filepath.Join(c.journalDir, fmt.Sprintf("%s-%d-%d-%d.journal", c.plan.Role, c.plan.Index, c.plan.Member, c.plan.Life))
+	if c.plan.Role == journal.RoleConsumer && time.Since(c.plan.Zero) >= c.plan.Spec.ProtocolMigrationTime(c.plan.Index) {
+		spec := *c.plan.Spec
+		spec.Groups = slices.Clone(spec.Groups)
+		spec.Groups[c.plan.Index] = spec.MigratedGroup(c.plan.Index)
+		c.plan.Spec = &spec
+	}
+	process, err := load.Start(c.ctx, c.launch, c.plan)
+	if err != nil {
+		return fmt.Errorf("start %s: %w", c.name(), err)
+	}
+	c.process, c.stopped = process, false
+	c.journalPaths = append(c.journalPaths, c.plan.Journal)
+	return nil
+}
+
+func (c *client) name() string {
+	switch c.plan.Role {
+	case journal.RoleProducer:
+		return "producer " + c.plan.Spec.Producers[c.plan.Index].Name
+	case journal.RoleService:
+		return fmt.Sprintf("instance %d of %s", c.plan.Member, c.plan.Spec.Services[c.plan.Index].Name)
+	case journal.RoleRequests:
+		return "the caller " + c.plan.Spec.Requests[c.plan.Index].Name
+	}
+	return fmt.Sprintf("member %d of %s", c.plan.Member, c.plan.Spec.Groups[c.plan.Index].Name)
+}
+
+// journals returns the journal paths of all incarnations of the client so far.
+func (c *client) journals() []string {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return slices.Clone(c.journalPaths)
+}
+
+// currentProcess returns the client's latest process, or nil if it was never started.
+func (c *client) currentProcess() *load.Process {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.process
+}
+
+// isWorking reports whether the client has finished starting and has not been stopped.
+func (c *client) isWorking() bool { return c.Running() && c.currentProcess().IsReady() }
+
+// isProcessAlive reports whether the client has a process that has not exited yet.
+func (c *client) isProcessAlive() bool {
+	p := c.currentProcess()
+	return p != nil && !p.HasExited()
+}
+
+func (c *client) Running() bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.process != nil && !c.stopped
+}
+
+func (c *client) Joined() bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.process != nil && c.process.HasJoined()
+}
+
+// markStopped marks the client as intentionally stopped and returns its process.
+func (c *client) markStopped() *load.Process {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.stopped = true
+	return c.process
+}
+
+func (c *client) Kill() (time.Time, error) { return c.markStopped().Kill() }
+
+func (c *client) Pause() (time.Time, error) { return c.currentProcess().Pause() }
+
+func (c *client) Resume() (time.Time, error) { return c.currentProcess().Resume() }
+
+func (c *client) Leave() (time.Time, error) { return time.Now(), c.markStopped().Leave() }
+
+func (c *client) Start() (time.Time, error) {
+	waitCtx, cancel := context.WithTimeout(c.ctx, clientTimeout)
+	defer cancel()
+	if err := c.currentProcess().Wait(waitCtx); err != nil && waitCtx.Err() != nil {
+		return time.Time{}, fmt.Errorf("%s did not end: %w", c.name(), err)
+	}
+	at := time.Now()
+	return at, c.start()
+}
+
+func (c *client) SetSlowdown(factor float64) (time.Time, error) {
+	return time.Now(), c.currentProcess().SetSlowdown(factor)
+}
+
+// startClients starts every client of the scenario. Consumers start first, so that their groups are
+// stable when the load begins.
+func (s *testbed) startClients(ctx context.Context, r *repetition, loadStart time.Time, dir string) error {
+	s.clients = map[fault.ClientRef]*client{}
+	base := load.Plan{Spec: s.spec, Seeds: s.cluster.BootstrapServers(), Zero: loadStart, Seed: r.seed(), Sockets: filepath.Join(dir, socketDir)}
+	if err := os.Mkdir(base.Sockets, 0o700); err != nil {
+		return err
+	}
+	add := func(name fault.ClientRef, role string) *client {
+		plan := base
+		plan.Role, plan.Index, plan.Member = role, name.Index, name.Member
+		if role == journal.RoleConsumer {
+			plan.GroupID = s.groupID(name.Index)
+		}
+		c := &client{ctx: ctx, launch: load.CommandLauncher(r.options.Command), plan: plan, journalDir: dir}
+		if plan.Client() == scenario.Java {
+			c.launch, c.plan.Seeds = s.launchJava, s.cluster.ContainerBootstrapServers()
+		}
+		s.clients[name] = c
+		return c
+	}
+	for g := range s.spec.Groups {
+		group := &s.spec.Groups[g]
+		for m := range group.MaxMembers() {
+			c := add(fault.ClientRef{Index: g, Member: m + 1}, journal.RoleConsumer)
+			if m >= group.Members {
+				continue // the autoscaler may start this member later
+			}
+			if err := c.start(); err != nil {
+				return err
+			}
+		}
+	}
+	for _, x := range nonConsumerClients(s.spec) {
+		if err := add(x.name, x.role).start(); err != nil {
+			return err
+		}
+	}
+	return s.waitForClients(ctx, loadStart)
+}
+
+// A clientRole identifies a client process that a scenario needs, and its role.
+type clientRole struct {
+	name fault.ClientRef
+	role string
+}
+
+// nonConsumerClients lists the scenario's producers, service instances and request generators.
+func nonConsumerClients(spec *scenario.Spec) (all []clientRole) {
+	for p := range spec.Producers {
+		if spec.PublisherOf(p) < 0 { // a service's producer runs inside the service's instances
+			all = append(all, clientRole{fault.ClientRef{IsProducer: true, Index: p}, journal.RoleProducer})
+		}
+	}
+	for i := range spec.Services {
+		for n := range spec.Services[i].Instances {
+			all = append(all, clientRole{fault.ClientRef{IsService: true, Index: i, Member: n + 1}, journal.RoleService})
+		}
+	}
+	for i := range spec.Requests {
+		all = append(all, clientRole{fault.ClientRef{IsRequestGenerator: true, Index: i}, journal.RoleRequests})
+	}
+	return all
+}
+
+// launchJava is the load.Launcher function for Java clients.
+func (s *testbed) launchJava(ctx context.Context, file string, stderr io.Writer) (load.Child, io.WriteCloser, io.Reader, error) {
+	return s.cluster.StartJavaClient(ctx, file, stderr)
+}
+
+// waitForClients waits until every client process is ready. It fails if the load starts first.
+func (s *testbed) waitForClients(ctx context.Context, loadStart time.Time) error {
+	ctx, cancel := context.WithDeadline(ctx, loadStart)
+	defer cancel()
+	for _, c := range s.clients {
+		if !c.Running() {
+			continue
+		}
+		if err := c.currentProcess().WaitReady(ctx); err != nil {
+			return fmt.Errorf("%s was not ready when the load should begin: %w", c.name(), err)
+		}
+	}
+	return nil
+}
+
+// stopClients stops all client processes gracefully and kills those that do not exit in time. It
+// returns the errors of processes that failed on their own, for example because they could not
+// write their journal.
+func (s *testbed) stopClients() error {
+	// Stop the services last, because consumers call them to finish the records they have polled.
+	return errors.Join(s.stopProcesses(false), s.stopProcesses(true))
+}
+
+// stopProcesses stops the service instances if services is true, and all other client processes
+// otherwise.
+func (s *testbed) stopProcesses(services bool) error {
+	var failures []error
+	for name, c := range s.clients {
+		if name.IsService == services && c.Running() {
+			_, _ = c.Resume() // a paused process cannot receive the request to leave
+			_ = c.currentProcess().Leave()
+		}
+	}
+	for name, c := range s.clients {
+		process := c.currentProcess()
+		if name.IsService != services || process == nil {
+			continue
+		}
+		waitCtx, cancel := context.WithTimeout(context.Background(), clientTimeout)
+		err := process.Wait(waitCtx)
+		if waitCtx.Err() != nil {
+			_, _ = process.Kill()
+		} else if err != nil {
+			failures = append(failures, err)
+		}
+		cancel()
+	}
+	return errors.Join(failures...)
+}
+
+func (s *testbed) Brokers() (ids []int) {
+	for _, b := range s.spec.Clusters[0].Brokers {
+		ids = append(ids, b.ID)
+	}
+	return ids
+}
+
+func (s *testbed) Controllers() (ids []int) {
+	if s.spec.Clusters[0].Controllers == 0 {
+		return s.Brokers()
+	}
+	for i := range s.spec.Clusters[0].Controllers {
+		ids = append(ids, 101+i)
+	}
+	return ids
+}
+
+func (s *testbed) Leader(ctx context.Context, topic, partition int) (int, []int, error) {
+	return s.leaderAndReplicas(ctx, topic, partition)
+}
+
+func (s *testbed) ActiveController(ctx context.Context) (int, error) { return s.activeController(ctx) }
+
+func (s *testbed) IsServing(ctx context.Context, node int) (bool, error) {
+	return s.isBrokerServing(ctx, node)
+}
+
+// node returns the node with the given ID, or an error if there is none.
+func (s *testbed) node(id int) (*cluster.Node, error) {
+	n, found := s.cluster.Node(id)
+	if !found {
+		return nil, fmt.Errorf("the cluster has no node %d", id)
+	}
+	return n, nil
+}
+
+// applyToNode runs action on the node with the given ID.
+func (s *testbed) applyToNode(ctx context.Context, id int, action func(*cluster.Node, context.Context) (time.Time, error)) (time.Time, error) {
+	n, err := s.node(id)
+	if err != nil {
+		return time.Time{}, err
+	}
+	return action(n, ctx)
+}
+
+func (s *testbed) Kill(ctx context.Context, id int) (time.Time, error) {
+	return s.applyToNode(ctx, id, (*cluster.Node).Kill)
+}
+
+func (s *testbed) Terminate(ctx context.Context, id int) (time.Time, error) {
+	return s.applyToNode(ctx, id, (*cluster.Node).Terminate)
+}
+
+func (s *testbed) WaitForExit(ctx context.Context, id int) (time.Time, error) {
+	return s.applyToNode(ctx, id, (*cluster.Node).WaitForExit)
+}
+
+func (s *testbed) Start(ctx context.Context, id int) (time.Time, error) {
+	return s.applyToNode(ctx, id, (*cluster.Node).Start)
+}
+
+func (s *testbed) Pause(ctx context.Context, id int) (time.Time, error) {
+	return s.applyToNode(ctx, id, (*cluster.Node).Pause)
+}
+
+func (s *testbed) Resume(ctx context.Context, id int) (time.Time, error) {
+	return s.applyToNode(ctx, id, (*cluster.Node).Resume)
+}
+
+func (s *testbed) DeleteData(ctx context.Context, id int) error {
+	n, err := s.node(id)
+	if err != nil {
+		return err
+	}
+	return n.WipeData(ctx)
+}
+
+func (s *testbed) BlockTraffic(ctx context.Context, a, b []fault.Endpoint) (fault.NetworkFault, error) {
+	t, err := s.cluster.PartitionNetwork(ctx, toClusterEndpoints(a), toClusterEndpoints(b))
+	return networkFault{t}, err
+}
+
+func (s *testbed) DropPackets(ctx context.Context, a, b []fault.Endpoint, loss float64) (fault.NetworkFault, error) {
+	t, err := s.cluster.InjectPacketLoss(ctx, toClusterEndpoints(a), toClusterEndpoints(b), loss)
+	return networkFault{t}, err
+}
+
+func (s *testbed) DelayPackets(ctx context.Context, a, b []fault.Endpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
+	t, err := s.cluster.Delay(ctx, toClusterEndpoints(a), toClusterEndpoints(b), delay, jitter)
+	return networkFault{t}, err
+}
+
+func toClusterEndpoints(list []fault.Endpoint) (out []cluster.Endpoint) {
+	for _, p := range list {
+		out = append(out, cluster.Endpoint{NodeID: p.NodeID, AllClients: p.AllClients})
+	}
+	return out
+}
+
+// A networkFault adapts a cluster.NetworkFault to the interface that the fault executor expects.
+type networkFault struct{ *cluster.NetworkFault }
+
+// Since returns the time at which the fault had taken effect on all nodes.
+func (t networkFault) Since() time.Time { return t.EffectiveAt }
+
+func (s *testbed) AlterTopicConfig(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
+	return s.alterTopicConfig(ctx, topic, values)
+}
+
+func (s *testbed) ClientProcess(name fault.ClientRef) (fault.Process, error) {
+	c, found := s.clients[name]
+	if !found {
+		return nil, fmt.Errorf("there is no client %+v", name)
+	}
+	return c, nil
+}

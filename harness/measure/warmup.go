@@ -1,0 +1,265 @@
+package measure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafkasim/kafkasim/harness/fault"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/bug"
+)
+
+const (
+	warmupTopic = "kafkasim-warm-up"
+	warmupGroup = "kafkasim-warm-up"
+	// warmupRecordsPerSecond is the produce rate of the warm-up. It exceeds the rate of most
+	// scenarios because JIT compilation is triggered by call counts.
+	warmupRecordsPerSecond = 1000
+	warmupRecordSize       = 512 // bytes per record
+	// warmupWindow is the length of the intervals whose latencies are compared.
+	warmupWindow = time.Second
+	// minWarmup and maxWarmup bound the duration of the warm-up. The JVM of a broker restarted in
+	// the previous repetition is as cold as that of a new broker.
+	minWarmup = 6 * time.Second
+	maxWarmup = 30 * time.Second
+	// maxStableSpread is the largest difference between the windows' p95 latencies, as a fraction
+	// of the lowest, that still counts as stable.
+	maxStableSpread = 0.5
+	// stableWindowCount is the number of consecutive windows whose latencies must agree.
+	stableWindowCount = 3
+	// warmupRetryBackoff is the retry backoff while a new cluster elects leaders and coordinators.
+	// With kgo's default backoff, waiting would take up much of the warm-up.
+	warmupRetryBackoff = 100 * time.Millisecond
+)
+
+// A warmupResult describes how a warm-up ended.
+type warmupResult struct {
+	Duration time.Duration
+	Stable   bool
+	P95      []time.Duration // 95th percentile of the produce latency in each window
+}
+
+// errorForCode returns the error for a Kafka error code, or nil for code 0.
+func errorForCode(code int16) error { return kerr.ErrorForCode(code) }
+
+// newWarmupConsumer returns a consumer of the warm-up topic. It joins a group if the cluster can
+// host groups.
+func (a *admin) newWarmupConsumer(seeds []string) (*kgo.Client, error) {
+	options := []kgo.Opt{
+		kgo.SeedBrokers(seeds...), kgo.ClientID("kafkasim-warm-up"), kgo.ConsumeTopics(warmupTopic), kgo.FetchMaxWait(500 * time.Millisecond),
+		kgo.RetryBackoffFn(func(int) time.Duration { return warmupRetryBackoff }), kgo.MetadataMinAge(warmupRetryBackoff),
+	}
+	if a.canHostGroups() {
+		options = append(options, kgo.ConsumerGroup(warmupGroup), kgo.AutoCommitInterval(time.Second))
+	}
+	return kgo.NewClient(options...)
+}
+
+// canHostGroups reports whether the cluster can create the offsets topic. Without that topic, group
+// requests never succeed.
+func (a *admin) canHostGroups() bool { return a.spec.Clusters[0].CanCreateOffsetsTopic() }
+
+// warmUp produces to and consumes from a temporary topic until produce latencies are stable and the
+// consumer receives records. Afterwards the brokers' code is JIT-compiled, the offsets topic
+// exists, and the temporary topic is deleted.
+func (a *admin) warmUp(ctx context.Context, seeds []string) (warmupResult, error) {
+	brokers := len(a.spec.Clusters[0].Brokers)
+	replicas := min(3, brokers)
+	created, err := a.kadm.CreateTopic(ctx, int32(2*brokers), int16(replicas), map[string]*string{
+		"min.insync.replicas": new("1"),
+	}, warmupTopic)
+	if err = errors.Join(err, created.Err); err != nil {
+		return warmupResult{}, fmt.Errorf("create the warm-up's topic: %w", err)
+	}
+	var all []*kgo.Client
+	defer func() {
+		for _, c := range all {
+			c.Close()
+		}
+	}()
+	for _, acks := range []kgo.Acks{kgo.AllISRAcks(), kgo.LeaderAck()} {
+		c, err := kgo.NewClient(
+			kgo.SeedBrokers(seeds...), kgo.ClientID("kafkasim-warm-up"), kgo.RequiredAcks(acks), kgo.DisableIdempotentWrite(),
+			kgo.ProducerLinger(0), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()),
+			kgo.MetadataMinAge(warmupRetryBackoff),
+		)
+		if err != nil {
+			return warmupResult{}, err
+		}
+		all = append(all, c)
+	}
+	consumer, err := a.newWarmupConsumer(seeds)
+	if err != nil {
+		return warmupResult{}, err
+	}
+	all = append(all, consumer)
+	w := runWarmupLoad(ctx, all[:2], consumer)
+	consumer.LeaveGroup()
+	if ctx.Err() != nil {
+		return w, ctx.Err()
+	}
+	deletedTopic, err := a.kadm.DeleteTopic(ctx, warmupTopic)
+	if err = errors.Join(err, deletedTopic.Err); err != nil {
+		return w, fmt.Errorf("delete the warm-up's topic: %w", err)
+	}
+	if !a.canHostGroups() {
+		return w, nil
+	}
+	if deleted, err := a.kadm.DeleteGroup(ctx, warmupGroup); err == nil && deleted.Err != nil {
+		err = deleted.Err
+		if !errors.Is(err, kerr.GroupIDNotFound) {
+			return w, fmt.Errorf("delete the warm-up's group: %w", err)
+		}
+	}
+	return w, nil
+}
+
+// waitForCoordinators waits until group coordinators are available. The first offset fetch triggers
+// the creation of the offsets topic, which would take several times longer under load.
+func (a *admin) waitForCoordinators(ctx context.Context) error {
+	if !a.canHostGroups() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxWarmup)
+	defer cancel()
+	for {
+		_, err := a.kadm.FetchOffsets(ctx, warmupGroup)
+		if err == nil {
+			return nil
+		}
+		if !fault.SleepUntil(ctx, time.Now().Add(warmupRetryBackoff)) {
+			return fmt.Errorf("the offsets topic was not there within %s: %w", maxWarmup, err)
+		}
+	}
+}
+
+// A latencyWindow collects the produce latencies of one warm-up window.
+type latencyWindow struct {
+	mutex   sync.Mutex
+	samples []time.Duration
+}
+
+func (l *latencyWindow) add(d time.Duration) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.samples = append(l.samples, d)
+}
+
+// takeP95 returns the window's 95th percentile, or 0 if it is empty, and clears the window.
+func (l *latencyWindow) takeP95() time.Duration {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if len(l.samples) == 0 {
+		return 0
+	}
+	slices.Sort(l.samples)
+	v := l.samples[len(l.samples)*95/100]
+	l.samples = l.samples[:0]
+	return v
+}
+
+// runWarmupLoad produces at a constant rate through both producers, and consumes the records, until
+// latencies are stable or maxWarmup has passed.
+func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.Client) warmupResult {
+	ctx, cancel := context.WithCancel(ctx)
+	var running bug.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	var consumed atomic.Int64
+	running.Go(func() {
+		for ctx.Err() == nil {
+			consumed.Add(int64(consumer.PollFetches(ctx).NumRecords()))
+		}
+	})
+	window := &latencyWindow{}
+	begin := time.Now()
+	ticker := time.NewTicker(time.Second / warmupRecordsPerSecond * 2)
+	defer ticker.Stop()
+	var w warmupResult
+	next := begin.Add(warmupWindow)
+	for {
+		select {
+		case <-ctx.Done():
+			return w
+		case <-ticker.C:
+		}
+		for _, p := range producers {
+			at := time.Now()
+			p.Produce(ctx, &kgo.Record{Topic: warmupTopic, Value: make([]byte, warmupRecordSize)}, func(_ *kgo.Record, err error) {
+				if err == nil {
+					window.add(time.Since(at))
+				}
+			})
+		}
+		if now := time.Now(); now.After(next) {
+			next = next.Add(warmupWindow)
+			w.P95 = append(w.P95, window.takeP95())
+			w.Duration, w.Stable = now.Sub(begin), consumed.Load() > 0 && isLatencyStable(w.P95)
+			if w.Duration >= maxWarmup || w.Duration >= minWarmup && w.Stable {
+				return w
+			}
+		}
+	}
+}
+
+// isLatencyStable reports whether the p95 latencies of the last windows are within maxStableSpread
+// of each other.
+func isLatencyStable(p95 []time.Duration) bool {
+	if len(p95) < stableWindowCount {
+		return false
+	}
+	last := p95[len(p95)-stableWindowCount:]
+	low, high := slices.Min(last), slices.Max(last)
+	return low > 0 && float64(high-low) <= maxStableSpread*float64(low)
+}
+
+// unsupportedClientReasons describes each producer or consumer feature in the scenario that the
+// harness cannot run.
+func unsupportedClientReasons(spec *scenario.Spec) []string {
+	var reasons []string
+	for i := range spec.Producers {
+		p := &spec.Producers[i]
+		if p.Arrivals != scenario.AfterAck {
+			continue
+		}
+		if p.Client != scenario.FranzGo {
+			reasons = append(reasons, fmt.Sprintf("producer %s has arrivals: after_ack, which clients on franz-go alone do here; add client: franz-go", p.Name))
+		}
+		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash && f.Target.Producer == i }) {
+			reasons = append(reasons, fmt.Sprintf("producer %s is killed, and has arrivals: after_ack; what it would have done next is not known here", p.Name))
+		}
+	}
+	for i := range spec.Groups {
+		if reason := unsupportedScalerReason(spec, i); reason != "" {
+			reasons = append(reasons, fmt.Sprintf("group %s: %s", spec.Groups[i].Name, reason))
+		}
+		if reason := unsupportedForwardingReason(spec, &spec.Groups[i]); reason != "" {
+			reasons = append(reasons, fmt.Sprintf("group %s %s", spec.Groups[i].Name, reason))
+		}
+	}
+	return reasons
+}
+
+// unsupportedForwardingReason returns why the harness cannot run a group that forwards records to
+// another topic, or "" if it can.
+func unsupportedForwardingReason(spec *scenario.Spec, g *scenario.Group) string {
+	switch {
+	case g.Writer == nil:
+		return ""
+	case g.Writer.Client != g.Client:
+		return "reads and writes with the libraries of two languages; give its producer the same client"
+	case slices.ContainsFunc(spec.Groups, func(x scenario.Group) bool {
+		return x.Writer != nil && slices.Contains(g.Topics, x.Writer.Topic)
+	}):
+		return "copies what another group has written; one such step is measured at a time"
+	}
+	return ""
+}

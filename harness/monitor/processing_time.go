@@ -1,0 +1,61 @@
+package monitor
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// A ProcessingTime is the time that a group's consumers need per record, estimated from the group's
+// lag.
+type ProcessingTime struct {
+	Median      time.Duration // median of the estimates
+	P5, P95     time.Duration // 5th and 95th percentiles of the estimates
+	ObservedFor time.Duration // total time during which the lag was falling
+}
+
+// EstimateProcessingTime estimates a group's processing time per record from the periods in which
+// its lag fell. In those periods all members are busy, and their throughput is the incoming rate
+// plus the rate at which the lag falls. The members argument is used where the history has no
+// member count, and the number of busy members is capped at partitions. It returns false if the lag
+// never fell for long enough.
+func (p *History) EstimateProcessingTime(group string, topics []string, members, partitions int) (w ProcessingTime, ok bool) {
+	lag, step := p.Lag[group], p.Step/lagSamplesPerStep
+	var estimates []float64 // consumer seconds per record
+	for i := 2; i < len(lag)-1; i++ {
+		// Skip the steps in which the lag started to fall and those in which some members may have
+		// caught up.
+		lagDrop := lag[i-1] - lag[i]
+		if !(lagDrop > 0 && lag[i-2] > lag[i-1] && lag[i+1] < lag[i] && lag[i] > lagDrop) {
+			continue
+		}
+		consumeRate, stepIndex := lagDrop/step.Seconds(), (i+lagSamplesPerStep-1)/lagSamplesPerStep // a rate sample covers the preceding step
+		for _, t := range topics {
+			if rate := valueAt(p.Traffic[t], stepIndex); rate > 0 {
+				consumeRate += rate
+			}
+		}
+		busy := float64(members)
+		if seen := valueAt(p.Members[group], stepIndex); seen > 0 {
+			busy = seen
+		}
+		estimates = append(estimates, min(busy, float64(partitions))/consumeRate)
+	}
+	const minEstimates = 3
+	if len(estimates) < minEstimates {
+		return w, false
+	}
+	slices.Sort(estimates)
+	at := func(share float64) time.Duration {
+		return time.Duration(estimates[int(math.Round(share*float64(len(estimates)-1)))] * float64(time.Second))
+	}
+	return ProcessingTime{Median: at(0.5), P5: at(0.05), P95: at(0.95), ObservedFor: time.Duration(len(estimates)) * step}, true
+}
+
+// valueAt returns all[i], or NaN if i is past the end.
+func valueAt(all []float64, i int) float64 {
+	if i >= len(all) {
+		return math.NaN()
+	}
+	return all[i]
+}

@@ -1,0 +1,129 @@
+// Package service implements the services of a measured run: HTTP servers with a fixed number of
+// threads that take a configured time per call and call each other, and the clients that call them.
+// The package does not depend on Kafka.
+//
+// Each instance listens on a Unix socket in the run's private directory. Other users cannot reach
+// it there, and, unlike with a TCP port, no other program can take over its address while it is
+// down.
+package service
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"path/filepath"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// An Origin identifies the external request that caused a call.
+type Origin struct {
+	Caller        int   // index into Spec.Requests; -1 if a consumed record caused the call
+	StartUnixNano int64 // time of the request's first attempt
+}
+
+// originHeader is the HTTP header that propagates an Origin through nested calls.
+const originHeader = "Kafkasim-Origin"
+
+// maxIdleConnsPerInstance is the number of idle connections that a process keeps to one instance.
+// It exceeds the usual number of concurrent calls, so that calls do not pay for connection setup.
+const maxIdleConnsPerInstance = 256
+
+// instanceName returns the host name of an instance, which is also the name of its socket.
+// Instances are numbered from 0.
+func instanceName(service, instance int) string {
+	return strconv.Itoa(service) + "-" + strconv.Itoa(instance)
+}
+
+// A Client calls the services of a run, choosing instances round-robin. It is safe for concurrent
+// use.
+type Client struct {
+	services     []scenario.Service
+	http         *http.Client
+	nextInstance []atomic.Uint64 // round-robin counter for each service
+}
+
+// NewClient returns a client for the sockets in socketDir. Clients with different numbers start
+// their round-robin at different instances.
+func NewClient(services []scenario.Service, socketDir string, number int) *Client {
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
+		name, _, _ := net.SplitHostPort(address) // strip the default HTTP port
+		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(socketDir, name))
+	}
+	c := &Client{
+		services: services, nextInstance: make([]atomic.Uint64, len(services)),
+		http: &http.Client{Transport: &http.Transport{DialContext: dial, MaxIdleConnsPerHost: maxIdleConnsPerInstance}},
+	}
+	for i := range c.nextInstance {
+		c.nextInstance[i].Store(uint64(number))
+	}
+	return c
+}
+
+// Close closes the client's idle connections.
+func (c *Client) Close() { c.http.CloseIdleConnections() }
+
+// A RetryPolicy holds a caller's timeout and retry settings.
+type RetryPolicy struct {
+	Timeout time.Duration // per attempt; may be scenarios.Forever
+	Retries int
+	// WaitBeforeRetry waits before the next attempt and reports whether to make it.
+	WaitBeforeRetry func() bool
+}
+
+// Backoff returns a RetryPolicy.WaitBeforeRetry function that waits for d.
+func Backoff(ctx context.Context, d time.Duration) func() bool {
+	return func() bool { return Sleep(ctx, d) }
+}
+
+// Call calls a service until an attempt succeeds or the retries are exhausted. It reports whether
+// the call succeeded.
+func (c *Client) Call(ctx context.Context, service int, origin Origin, p RetryPolicy) bool {
+	for retries := 0; !c.attempt(ctx, service, origin, p.Timeout); retries++ {
+		if retries >= p.Retries || !p.WaitBeforeRetry() {
+			return false
+		}
+	}
+	return true
+}
+
+// attempt sends one request and reports whether it succeeded. It uses POST because Go's HTTP client
+// automatically retries a GET if the instance dies during the request.
+func (c *Client) attempt(ctx context.Context, service int, origin Origin, timeout time.Duration) bool {
+	if timeout != scenario.Forever {
+		limited, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		ctx = limited
+	}
+	instance := (c.nextInstance[service].Add(1) - 1) % uint64(c.services[service].Instances)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+instanceName(service, int(instance)), http.NoBody)
+	if err != nil {
+		panic(fmt.Sprintf("service: %v", err))
+	}
+	request.Header.Set(originHeader, fmt.Sprint(origin.Caller, origin.StartUnixNano))
+	response, err := c.http.Do(request)
+	if err != nil {
+		return false
+	}
+	_ = response.Body.Close() // the response body is empty
+	return response.StatusCode == http.StatusNoContent
+}
+
+// Sleep waits for d and reports whether the wait finished before ctx was canceled.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	if d <= 0 {
+		return ctx.Err() == nil
+	}
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

@@ -1,0 +1,163 @@
+package batch
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// randomForwardingScenario returns a forwarding group whose consumers and brokers are crashed,
+// stopped and paused at random. No fault destroys written data, so any loss or duplicate is caused
+// by the group. Java producers have one request in flight, because with more a new leader may
+// reject batches permanently (KAFKA-14359).
+func randomForwardingScenario(seed uint64, delivery string) testScenario {
+	s := rng.New(seed, "deliveries", "faults")
+	pick := func(words ...string) string { return words[s.IntN(len(words))] }
+	var faults strings.Builder
+	for range 1 + s.IntN(4) {
+		lasts := 4 + s.IntN(15)
+		fmt.Fprintf(&faults, "  - {at: %d ms, kind: %s, duration: %d s}\n", 3000+s.IntN(25000), pick(
+			fmt.Sprintf("consumer_crash, target: member %d of g", 1+s.IntN(3)), fmt.Sprintf("consumer_pause, target: member %d of g", 1+s.IntN(3)),
+			fmt.Sprintf("consumer_stop, target: member %d of g", 1+s.IntN(3)), fmt.Sprintf("broker_crash, target: broker %d", 1+s.IntN(3)),
+			fmt.Sprintf("broker_stop, target: broker %d", 1+s.IntN(3)), fmt.Sprintf("broker_pause, target: broker %d", 1+s.IntN(3)),
+		), lasts)
+	}
+	client, one := pick("java", "java", "franz-go"), "max.in.flight.requests.per.connection: 1, "
+	writes := one
+	if client == "franz-go" { // franz-go has no max.in.flight setting
+		writes = ""
+	}
+	return testScenario{
+		topics: "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
+			"  - {name: copies, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
+		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, config: {" + one + "linger.ms: 5}}\n" +
+			fmt.Sprintf("  - {name: g, config: {%stransaction.timeout.ms: %s}}\n", writes, pick("2000", "10000", "60000")),
+		consumers: fmt.Sprintf("  - {group: g, topics: [events], members: 3, forward: copies, delivery: %s, client: %s, protocol: %s, processing: {time: %s}, config: {session.timeout.ms: 6000, auto.offset.reset: earliest}}\n",
+			delivery, client, pick("eager", "cooperative"), pick("0.1 ms", "5 ms")),
+		faults: faults.String(), drain: "4 min",
+	}
+}
+
+// committedCopyCounts returns how many forwarded copies of each source record a read_committed
+// consumer would see, and the highest such count.
+func committedCopyCounts(w *world) (copies map[recordID]int, maxCopies int) {
+	copies = make(map[recordID]int)
+	topic := &w.topology.topics[1]
+	for p := range topic.partitionCount {
+		for _, e := range w.finalLog(topic.firstPartition + kafka.PartitionID(p)).entries {
+			b := &w.cluster.batches[e.batch]
+			if b.aborted || w.cluster.transactions.containsBatch(b) {
+				continue
+			}
+			for r := b.firstRecord; r >= 0; r = w.cluster.records[r].next {
+				original := w.cluster.originals.sources[r].record
+				copies[original]++
+				maxCopies = max(maxCopies, copies[original])
+			}
+		}
+	}
+	return copies, maxCopies
+}
+
+// checkDelivery runs the faults of a seed and checks the delivery guarantee. It returns the highest
+// number of copies of one record, and the number of records without a copy.
+func checkDelivery(t *testing.T, seed uint64, delivery string) (maxCopies, missing int) {
+	t.Helper()
+	a := randomForwardingScenario(seed, delivery)
+	s := a.newRunner(t)
+	o := s.run(0)
+	copies, maxCopies := committedCopyCounts(&s.runner.world)
+	missing = int(o.value("records.generated")) - len(copies)
+	if delivery != "at_least_once" && (maxCopies > 1 || o.value("records.duplicated.consumed") > 0) || delivery != "at_most_once" && missing > 0 {
+		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s", seed, missing, maxCopies, o.value("records.duplicated.consumed"), a.yaml())
+	}
+	return maxCopies, missing
+}
+
+// TestDeliveryGuaranteeRegressionSeeds reruns the seeds with which long random testing found bugs.
+func TestDeliveryGuaranteeRegressionSeeds(t *testing.T) {
+	t.Parallel()
+	checkDelivery(t, 563, "exactly_once")  // a batch is appended during a leader change
+	checkDelivery(t, 114, "exactly_once")  // a replaced coordinator holds JoinGroup requests
+	checkDelivery(t, 532, "exactly_once")  // the last transaction is aborted, so the run is not over
+	checkDelivery(t, 1592, "exactly_once") // one response fails several batches of a fenced franz-go producer
+	checkDelivery(t, 1799, "exactly_once") // a revocation ends within the poll that began it
+	checkDelivery(t, 1761, "at_most_once") // a commit overtakes the previous one
+}
+
+// TestReplacedCoordinatorRejectsPendingJoins pauses the coordinator during a rebalance until it is
+// replaced. When it resumes, it must answer pending JoinGroup requests with NOT_COORDINATOR, so
+// that consumers do not wait for their request timeout of 305 s.
+func TestReplacedCoordinatorRejectsPendingJoins(t *testing.T) {
+	t.Parallel()
+	a := testScenario{
+		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
+		consumers: "  - {group: g, topics: [events], members: 3, client: java, processing: {time: 1 ms}, config: {session.timeout.ms: 20000}}\n",
+	}
+	coordinator := runWorldUntil(t, a.yaml(), time.Second).cluster.consumers.groups[0].coordinator
+	a.faults = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
+		fmt.Sprintf("  - {at: 10 s, kind: broker_pause, target: broker %d, duration: 15 s}\n", coordinator+1)
+	o := a.newRunner(t).run(0)
+	assertBetween(t, "records that wait at the end", o.value("records.in_flight_at_end"), 0, 0)
+}
+
+// TestDelayedCommitDoesNotOverwriteNewerOffset checks that a consumer's commits take effect in the
+// order in which it sent them.
+func TestDelayedCommitDoesNotOverwriteNewerOffset(t *testing.T) {
+	t.Parallel()
+	w := runWorldUntil(t, testScenario{
+		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
+		consumers: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 1 ms}}\n",
+	}.yaml(), time.Second)
+	from := w.cluster.consumers.members[0].node
+	earlier := message{from: from, requestNumber: w.net.lastTicket + 1, parts: []partitionData{{groupPartition: 0, from: 10}, {groupPartition: 1, from: 7}}}
+	w.servers.keepCommitOrder(&message{from: from, requestNumber: w.net.lastTicket + 2, parts: []partitionData{{groupPartition: 0, from: 20}}})
+	w.servers.keepCommitOrder(&earlier)
+	if a, b := earlier.parts[0].from, earlier.parts[1].from; a != 20 || b != 7 {
+		t.Errorf("the overtaken commit writes offsets %d and %d, want 20 and 7", a, b)
+	}
+}
+
+// TestDeliveryGuaranteesHoldUnderRandomFaults checks that exactly_once produces one committed copy
+// of each record, at_least_once loses none, and at_most_once duplicates none.
+func TestDeliveryGuaranteesHoldUnderRandomFaults(t *testing.T) {
+	for _, delivery := range []string{"exactly_once", "at_least_once", "at_most_once"} {
+		t.Run(delivery, func(t *testing.T) {
+			duplicated, lost := 0, 0
+			for seed := range uint64(effort.ByTestMode(2, 15, 2000)) {
+				maxCopies, missing := checkDelivery(t, seed, delivery)
+				if maxCopies > 1 {
+					duplicated++
+				}
+				if missing > 0 {
+					lost++
+				}
+			}
+			if delivery == "at_least_once" && duplicated == 0 || delivery == "at_most_once" && lost == 0 {
+				t.Errorf("of %s no run doubled (%d) or lost (%d) anything", delivery, duplicated, lost)
+			}
+		})
+	}
+}
+
+// TestAtMostOnceSurvivesCooperativeRebalance checks that a consumer with a backlog takes over a
+// dead consumer's partitions, even though it keeps polling during the rebalance and cannot commit
+// then.
+func TestAtMostOnceSurvivesCooperativeRebalance(t *testing.T) {
+	t.Parallel()
+	for _, client := range []string{"java", "franz-go"} {
+		o := testScenario{
+			producers: "  - {name: app, topic: events, rate: 220/s, record_size: 100 B, keys: {count: 1000}}\n",
+			consumers: "  - {group: readers, topics: [events], members: 2, protocol: cooperative, delivery: at_most_once, client: " + client +
+				", processing: {time: 10 ms}, config: {max.poll.records: 50, session.timeout.ms: 6000, heartbeat.interval.ms: 1000}}\n",
+			faults: "  - {at: 8 s, kind: consumer_crash, target: member 2 of readers}\n", duration: "20 s",
+		}.newRunner(t).run(0)
+		assertBetween(t, client+": records that wait at the end", o.value("records.in_flight_at_end"), 0, 0)
+		assertBetween(t, client+": records processed twice", o.value("records.duplicated.consumed"), 0, 0)
+	}
+}

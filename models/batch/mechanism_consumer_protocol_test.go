@@ -1,0 +1,119 @@
+package batch
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// consumerProtocolRunner sets up a group of three consumers that use the KIP-848 protocol, with a
+// fault on the first one at 5 s.
+func consumerProtocolRunner(t *testing.T, client, config, duration, fault string) *testRunner {
+	t.Helper()
+	return testScenario{
+		topics:    threePartitionTopic,
+		duration:  duration,
+		producers: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumers: consumerGroupYAML("3", "consumer", client, config),
+		faults:    "  - {at: 5 s, kind: " + fault + ", target: member 1 of g}\n",
+	}.newRunner(t)
+}
+
+// TestConsumerProtocolPausesOnlyReassignedPartitions checks that the remaining consumers keep their
+// partitions when one leaves or dies (docs/kafka.md C.2). Its partition waits for one 5 s
+// heartbeat, preceded by the session timeout after a crash. The new owner rereads only what a
+// crashed consumer had not committed.
+func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
+	for _, c := range []struct {
+		client, fault, duration string
+		minPause, maxPause      float64 // expected rebalance pause, in seconds
+		maxDuplicates           float64
+	}{
+		{"java", "consumer_stop", "20 s", 0, 5.2, 0},
+		{"franz-go", "consumer_stop", "20 s", 0, 5.2, 0},
+		{"java", "consumer_crash", "70 s", 39.9, 50.2, 1200},
+		{"franz-go", "consumer_crash", "70 s", 39.9, 50.2, 1200},
+	} {
+		s := consumerProtocolRunner(t, c.client, "", c.duration, c.fault)
+		for i := range effort.ByTestMode(1, 4, 10) {
+			paused := map[groupPartitionID]bool{}
+			o := s.runWithHook(i, func(w *world, e *sim.Event) {
+				for flat, since := range w.cluster.consumers.groups[0].stoppedAt {
+					if since != sim.Never && since > simTime(time.Second) {
+						paused[groupPartitionID(flat)] = true
+					}
+				}
+			})
+			name := c.client + ", " + c.fault + ": "
+			if len(paused) != 1 {
+				t.Errorf("%s%d partitions stand still, one was the member's", name, len(paused))
+			}
+			assertBetween(t, name+"rebalance.pause", o.value("rebalance.pause"), c.minPause, c.maxPause)
+			assertBetween(t, name+"rebalances", o.value("rebalances"), 1, 1)
+			assertBetween(t, name+"records read twice", o.value("records.duplicated.consumed"), 0, c.maxDuplicates)
+			if n := o.value("records.lost.skipped") + o.value("records.in_flight_at_end"); n != 0 {
+				t.Errorf("%sreplication %d: %g records are not processed", name, i, n)
+			}
+		}
+	}
+}
+
+// TestConsumerProtocolSurvivesCoordinatorCrash checks that consumers keep their partitions and keep
+// reading while their coordinator is down, and that the new coordinator does not start a rebalance.
+func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
+	for _, client := range []string{"java", "franz-go"} {
+		s := testScenario{
+			topics:    threePartitionTopic,
+			duration:  "40 s",
+			producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			consumers: consumerGroupYAML("3", "consumer", client, ""),
+		}.newRunner(t)
+		for i := range scaledRuns(10) {
+			dead := false
+			o := s.runWithHook(i, func(w *world, e *sim.Event) {
+				if coordinator := w.cluster.consumers.groups[0].coordinator; !dead && e.At > simTime(5*time.Second) && coordinator >= 0 {
+					dead = true
+					w.injector.injectFault(e.At, &scenario.Fault{Kind: scenario.BrokerCrash}, coordinator)
+				}
+			})
+			if n := o.value("rebalances"); n != 0 {
+				t.Errorf("%s, replication %d: %g rebalances", client, i, n)
+			}
+		}
+	}
+}
+
+// TestRollingMigrationToConsumerProtocol restarts consumers one at a time with the KIP-848
+// protocol. No record may be skipped or duplicated, and the group must end up without a group
+// leader.
+func TestRollingMigrationToConsumerProtocol(t *testing.T) {
+	for _, c := range [][2]string{{"eager", "java"}, {"cooperative", "java"}, {"cooperative", "franz-go"}} {
+		s := testScenario{
+			topics:    threePartitionTopic,
+			duration:  "50 s",
+			producers: "  - {name: p, topic: events, rate: 60/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			consumers: consumerGroupYAML("3", c[0], c[1], ""),
+			faults:    "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, protocol: consumer}\n",
+		}.newRunner(t)
+		for i := range scaledRuns(10) {
+			hadLeader, hasLeaderAtEnd := false, false
+			o := s.runWithHook(i, func(w *world, _ *sim.Event) {
+				hasLeaderAtEnd = w.cluster.consumers.groups[0].stateMachine.Leader() != groups.NoMember()
+				hadLeader = hadLeader || hasLeaderAtEnd
+			})
+			if !hadLeader || hasLeaderAtEnd {
+				t.Errorf("%v: the group has had a leader: %t, and at the end: %t", c, hadLeader, hasLeaderAtEnd)
+			}
+			// A partition waits for one heartbeat of its old owner and one of its new owner, at
+			// most 5 s each.
+			assertBetween(t, c[0]+" rebalance.pause", o.value("rebalance.pause"), 0.1, 10.2)
+			if n := o.value("records.lost.skipped") + o.value("records.duplicated.consumed") + o.value("records.in_flight_at_end"); n != 0 {
+				t.Errorf("%v, replication %d: %g records are not processed once", c, i, n)
+			}
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package batch
+
+import (
+	"fmt"
+	"math"
+	"testing"
+	"time"
+)
+
+// failingConsumerRunner sets up one consumer, with the given processing settings, on a single
+// partition that receives records for four seconds.
+func failingConsumerRunner(t *testing.T, processing string) *testRunner {
+	t.Helper()
+	return testScenario{
+		topics:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
+		duration:  "4 s",
+		producers: "  - {name: p, topic: events, rate: 500/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms, " + processing + "}}\n",
+	}.newRunner(t)
+}
+
+// TestFailingRecordBlocksItsPartition checks that a partition waits for each failing record in
+// turn, for as long as it keeps failing. Each failure outlasts the load, so all records behind the
+// first failing one are delayed.
+func TestFailingRecordBlocksItsPartition(t *testing.T) {
+	for _, c := range []struct {
+		retries         string
+		delayPerFailure time.Duration
+		skippedShare    float64 // fraction of the failing records
+	}{
+		{"", 5 * time.Second, 0},
+		{", retries: {after: [2 s, 1500 ms], then: skip}", 3500 * time.Millisecond, 1},
+		{", retries: {after: [1 s, 3 s], then: block}", 7 * time.Second, 0}, // attempts at 0, 1, 4 and 7 s
+	} {
+		s := failingConsumerRunner(t, "failures: {share: 0.2 %, lasts: 5 s}"+c.retries)
+		for i := range scaledRuns(6) {
+			o := s.run(i)
+			n := o.value("records.retried")
+			if n == 0 {
+				continue
+			}
+			// The first failure occurs during the load, and the last record is processed when all
+			// failures have ended. Each attempt needs a fetch, and an idle consumer's fetch may
+			// wait for fetch.max.wait.ms.
+			longest, _ := o.maxValue("lag.time")
+			all := n * c.delayPerFailure.Seconds()
+			assertBetween(t, fmt.Sprintf("longest lag with %g failures%s", n, c.retries), float64(longest)/1e9, all-4, all+0.5*n+0.2)
+			assertBetween(t, "records skipped"+c.retries, o.value("records.lost.skipped"), c.skippedShare*n, c.skippedShare*n)
+		}
+	}
+}
+
+// TestSkipAndDeadLetterDoNotBlockPartition checks that the same records fail under both policies. A
+// skipped record is lost, a dead-lettered one counts as delivered, and neither delays other
+// records.
+func TestSkipAndDeadLetterDoNotBlockPartition(t *testing.T) {
+	skips := failingConsumerRunner(t, "failures: {share: 5 %, lasts: forever}, on_failure: skip").run(0)
+	deadLetters := failingConsumerRunner(t, "failures: {share: 5 %, lasts: forever}, on_failure: dead_letter").run(0)
+	n := skips.value("records.generated")
+	mean := 0.05 * n
+	tolerance := 5 * math.Sqrt(mean) // five standard errors of a Poisson count
+	assertBetween(t, "records skipped", skips.value("records.lost.skipped"), mean-tolerance, mean+tolerance)
+	assertBetween(t, "dead letters beside as many skipped", deadLetters.value("records.dead_lettered")-skips.value("records.lost.skipped"), 0, 0)
+	assertBetween(t, "delivered with dead letters", deadLetters.value("records.delivered"), n, n)
+	for _, o := range []runResult{skips, deadLetters} {
+		longest, _ := o.maxValue("lag.time")
+		assertBetween(t, "lag in seconds", float64(longest)/1e9, 0, 0.5)
+	}
+}
+
+// TestRetryTopicReordersRecordsWithoutBlocking checks that a record that fails for three seconds
+// succeeds at its third attempt, six seconds later. The records written in the meantime overtake it
+// instead of waiting.
+func TestRetryTopicReordersRecordsWithoutBlocking(t *testing.T) {
+	for _, commit := range []string{"after_processing", "after_each_poll"} {
+		s := failingConsumerRunner(t, "failures: {share: 2 %, lasts: 3 s}, on_failure: retry_topic, retries: {after: [2 s, 4 s], then: skip}}, commit: "+commit+", config: {")
+		o := s.run(0)
+		n := o.value("records.retried")
+		assertBetween(t, "records that fail", n, 8, 72) // 40 expected, ± five standard errors
+		assertBetween(t, "records delivered", o.value("records.delivered"), o.value("records.generated"), o.value("records.generated"))
+		assertBetween(t, "records out of order", o.value("records.out_of_order"), n-1, n)
+		late, _ := o.maxValue("delivery.latency")
+		assertBetween(t, "the latest in seconds", float64(late)/1e9, 6, 6+3*0.5+0.2) // each attempt's fetch may wait for fetch.max.wait.ms
+		longest, _ := o.maxValue("lag.time")
+		assertBetween(t, "lag in seconds", float64(longest)/1e9, 0, 0.5)
+	}
+}

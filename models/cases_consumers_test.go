@@ -1,0 +1,159 @@
+package models_test
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+)
+
+// TestLagIsBoundedByDownstreamSlowdown checks that records which start processing after a slow
+// database recovers are fast again, for any poll size. The maximum lag is the 10 s of the slowdown,
+// give or take a second for the 100 records processed during it.
+func TestLagIsBoundedByDownstreamSlowdown(t *testing.T) {
+	effort.SkipIfShort(t)
+	for _, records := range []string{"500", "1"} {
+		spec := loadCase(t, "database-slow-for-10s", "replications=2", "consumers.workers.config.max.poll.records="+records)
+		for _, lag := range metricValues(t, simulate(t, spec, 2), "lag.time") {
+			if lag < 9 || lag > 12 {
+				t.Errorf("polls of %s: the longest lag is %.1f s, want about 11", records, lag)
+			}
+		}
+	}
+}
+
+// TestAddedPartitionsSkipRecordsWithResetLatest checks that, with auto.offset.reset=latest, a group
+// skips the records that new partitions receive before the group discovers them. The loss is their
+// share of the load times the producer's head start, which metadata.max.age.ms bounds.
+func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
+	effort.SkipIfShort(t)
+	const newPartitionRate, added = 100 * 6.0 / 16, 10
+	spec := loadCase(t, "partitions-added-latest")
+	skipped, expected := 0.0, 0.0
+	for n := range 5 {
+		log, _, err := models.RecordEvents(t.Context(), spec, models.Options{}, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		firstWrite, firstPosition := log.End, log.End
+		for i := range log.Appends {
+			if a := &log.Appends[i]; a.Partition >= added && log.Batches[a.Batch].Producer != eventlog.None {
+				firstWrite = min(firstWrite, a.At)
+			}
+		}
+		for i := range log.PositionChanges {
+			if p := &log.PositionChanges[i]; p.Partition >= added {
+				firstPosition = min(firstPosition, p.At)
+			}
+		}
+		for i := range log.Records {
+			if log.Records[i].Outcome == eventlog.LostSkipped {
+				skipped++
+			}
+		}
+		if delay := firstPosition - firstWrite; delay > 0 {
+			expected += newPartitionRate * delay.Seconds()
+			if delay > 310*time.Second {
+				t.Errorf("replication %d: the group looks %v after the producer, more than metadata.max.age.ms and a rebalance", n, delay)
+			}
+		}
+	}
+	// The largest measured deviation from this estimate was 10 %.
+	if expected == 0 || skipped < 0.9*expected || skipped > 1.1*expected {
+		t.Errorf("%g records are never read, want %.0f", skipped, expected)
+	}
+}
+
+// TestStateRestoreTimeIsIndependentOfBrokerHardware restarts a member, which then restores six
+// partitions of 8.3 GB one after another. The time depends only on the member's restore rate.
+func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	for restore, restoreSeconds := range map[string]float64{"200 MB/s": 250, "1 GB/s": 50} {
+		longest := map[string]float64{}
+		for _, machine := range []string{"m7g.xlarge", "i3en.2xlarge"} {
+			set := simulateWithModel(t, loadCase(t, "state-loaded-anew", "replications=1", "cluster.hardware="+machine, "consumers.sums.state.restore="+restore), "flow", nil)
+			longest[machine] = metricValues(t, set, "lag.time")[0]
+		}
+		one, other := longest["m7g.xlarge"], longest["i3en.2xlarge"]
+		// The lag also includes the backlog that exists when the last partition starts restoring,
+		// and the records that arrive afterwards.
+		if one < restoreSeconds || one > 1.2*restoreSeconds+60 || math.Abs(one-other) > 0.02*one {
+			t.Errorf("%s: up to %.0f s behind, and with other brokers %.0f s; loading takes %.0f s", restore, one, other, restoreSeconds)
+		}
+	}
+}
+
+// TestColdReadsAreLimitedByDiskThroughput checks, in both models, that records which have left the
+// page cache are consumed at the speed of the disks, even after producers have stopped.
+func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	for _, model := range []string{"batch", "flow"} {
+		// The group is 60 s behind after 70 s, then consumes less than 10 of the 20 MB/s produced,
+		// and falls behind further during the one-minute drain.
+		set := simulateWithModel(t, loadCase(t, "backlog-on-slow-disk"), model, nil)
+		for _, lag := range metricValues(t, set, "lag.time") {
+			if lag < 140 || lag > 170 {
+				t.Errorf("%s: they are up to %.0f s behind, want about 155", model, lag)
+			}
+		}
+	}
+	for _, drain := range metricValues(t, simulateWithModel(t, loadCase(t, "backlog-in-a-quiet-night"), "flow", nil), "lag.drain") {
+		if drain < 600 || drain > 720 { // 270 GB, minus the page cache, at 393 MB/s
+			t.Errorf("it is level after %.0f s", drain)
+		}
+	}
+}
+
+// TestMemberRestartDependsOnFramework restarts one of four members within 5 s. Kafka Streams does
+// not leave the group on close, so its partitions are reassigned only when its 45 s session
+// expires. Connect restarts a lost task after 5 minutes, even though its worker is back.
+func TestMemberRestartDependsOnFramework(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	for _, c := range []struct {
+		framework string
+		lag       [2]float64
+		downtime  float64 // lag and downtime are in seconds
+	}{{"streams", [2]float64{44, 50}, 5}, {"spring", [2]float64{0, 4}, 5}, {"connect", [2]float64{0, 4}, 300}} {
+		for _, model := range []string{"batch", "flow"} {
+			set := simulateWithModel(t, loadCase(t, "member-of-a-framework", "replications=1", "consumers.sums.framework="+c.framework), model, nil)
+			if lag := metricValues(t, set, "lag.time")[0]; lag < c.lag[0] || lag > c.lag[1] {
+				t.Errorf("%s, %s: up to %.1f s behind, want %v", c.framework, model, lag, c.lag)
+			}
+			if downtime := 4*12*60 - metricValues(t, set, "consumers.time")[0]; math.Abs(downtime-c.downtime) > 1 {
+				t.Errorf("%s, %s: the member is away for %.1f s, want %.0f", c.framework, model, downtime, c.downtime)
+			}
+		}
+	}
+}
+
+// TestSingleConsumerKeepsUpWithHighRate checks that one consumer of 20,000 records/s lags by only
+// milliseconds in both models.
+func TestSingleConsumerKeepsUpWithHighRate(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	for _, model := range []string{"batch", "flow"} {
+		for _, lag := range metricValues(t, simulateWithModel(t, loadCase(t, "one-member-of-a-fast-topic", "duration=15 s", "replications=1"), model, nil), "lag.time") {
+			if lag <= 0 || lag > 0.05 {
+				t.Errorf("%s: it is up to %v s behind", model, lag)
+			}
+		}
+	}
+}
+
+// TestRetentionDeletesBacklogOfOneTopicOnly checks that retention deletes a group's backlog in one
+// topic and leaves its backlog in the other topic intact.
+func TestRetentionDeletesBacklogOfOneTopicOnly(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	set := simulateWithModel(t, loadCase(t, "two-topics-one-overtaken"), "flow", nil)
+	generated, delivered, deleted := metricValues(t, set, "records.generated")[0], metricValues(t, set, "records.delivered")[0], metricValues(t, set, "records.lost.retention")[0]
+	if deleted < 0.4*generated || deleted > 0.5*generated || delivered < 0.4*generated {
+		t.Errorf("of %v records %v were read and %v deleted; half of them are kept", generated, delivered, deleted)
+	}
+}

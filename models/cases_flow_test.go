@@ -1,0 +1,87 @@
+package models_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+)
+
+// TestFlowModelReportsCommittedLagSeries checks that the series cover the whole group, whether each
+// partition has its own series or there are too many partitions for that.
+func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
+	t.Parallel()
+	for _, partitions := range []string{"4", "100"} {
+		set := simulateWithModel(t, loadCase(t, "consumers-away-for-20min", "topics.events.partitions="+partitions), "flow", nil)
+		var sum []float64
+		for _, s := range set.Series {
+			if strings.HasPrefix(s.Name, "lag.committed{group=readers,topic=events") {
+				sum = append(sum, make([]float64, len(s.Mean)-len(sum))...)
+				for i, v := range s.Mean {
+					sum[i] += v
+				}
+			}
+		}
+		// 1,000 records arrive in the 5 s between two commits.
+		if peak, baseline := slices.Max(sum), sum[len(sum)/10]; peak < 234_000 || peak > 242_000 || baseline <= 0 || baseline > 1000 {
+			t.Errorf("%s partitions: %.0f records are not committed at most, want 240,000; %.0f while all is well", partitions, peak, baseline)
+		}
+	}
+}
+
+// TestFlowModelBaselineLatencyWithLargeRecords checks that the baseline is not sampled at a higher
+// byte rate than the brokers can handle.
+func TestFlowModelBaselineLatencyWithLargeRecords(t *testing.T) {
+	t.Parallel()
+	median := func(model, rate string) float64 {
+		set := simulateWithModel(t, loadCase(t, "videos-of-2-mib", "producers.app.rate="+rate), model, nil)
+		latency, _ := set.Metric("produce.latency")
+		return latency.Quantiles[0].Value
+	}
+	want := median("batch", "1/s")
+	for _, rate := range []string{"1/s", "1/min"} {
+		if got := median("flow", rate); got < 0.9*want || got > 1.1*want {
+			t.Errorf("%s: half of the records are acknowledged within %g s, want %g", rate, got, want)
+		}
+	}
+}
+
+// TestFlowModelGivesNoVerdictOnOverloadedDisks checks that the flow model reports no data for
+// objectives that fail in the batch model.
+func TestFlowModelGivesNoVerdictOnOverloadedDisks(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	spec := loadCase(t, "disks-write-half")
+	for _, o := range objectives.Evaluate(simulateWithModel(t, spec, "flow", nil), spec) {
+		if o.Verdict != result.NoData {
+			t.Errorf("%s: %v, want no data: %s", o.Expression, o.Verdict, o.Words)
+		}
+	}
+	set := simulateWithModel(t, loadCase(t, "disks-write-half", "duration=2 min", "replications=1"), "batch", nil)
+	if lost := metricValues(t, set, "records.lost.buffer")[0]; lost < 20_000 { // out of 120,000 records
+		t.Errorf("batch by batch %.0f records find no room, want a quarter", lost)
+	}
+}
+
+// TestPreferredLeadersReturnWithDelay checks both models. If leaderships returned immediately after
+// a restart, no broker would lead more than its own ten partitions plus a share of those of the
+// stopped broker.
+func TestPreferredLeadersReturnWithDelay(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	for _, model := range []string{"batch", "flow"} {
+		set := simulateWithModel(t, loadCase(t, "brokers-restart-in-turn"), model, nil)
+		peak := 0.0
+		for _, s := range set.Series {
+			if strings.HasPrefix(s.Name, "leaders{") {
+				peak = max(peak, slices.Max(s.Max))
+			}
+		}
+		if peak < 17 || peak > 28 {
+			t.Errorf("%s: a broker leads %.0f of 60 partitions at most, want some 20", model, peak)
+		}
+	}
+}

@@ -1,0 +1,138 @@
+package models
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// maxAutoBatchEvents is the most events per replication for which the batch model is chosen
+// automatically (docs/days.md). They take a few seconds on one core.
+const maxAutoBatchEvents = 20e6
+
+// ChooseModel returns the name of the model that runs spec, or a user-facing error if none can. If
+// requested is "" or "auto", it picks the yearly model for long scenarios with random faults, and
+// otherwise prefers the batch model unless it would be slow.
+func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
+	batchErr, flowErr := checkBatchSupport(spec), checkFlowSupport(spec)
+	switch requested {
+	case "batch":
+		return "batch", batchErr
+	case "flow":
+		return "flow", flowErr
+	case "years":
+		return "years", checkYearlySupport(spec)
+	case "", "auto":
+		if needsYearlyModel(spec) {
+			return "years", checkYearlySupport(spec)
+		}
+	default:
+		return "", fmt.Errorf("there is no plane %s; there are auto, batch, flow and years", requested)
+	}
+	exceededLimit := exceededBatchLimit(spec)
+	switch {
+	case batchErr == nil && exceededLimit == "":
+		return "batch", nil
+	case flowErr == nil:
+		return "flow", nil
+	}
+	return "", noSuitableModelError(spec, batchErr, exceededLimit)
+}
+
+// checkBatchSupport returns an error if the batch model cannot run spec.
+func checkBatchSupport(spec *scenario.Spec) error {
+	if unsupported := spec.UnsupportedBy(scenario.BatchModel); len(unsupported) > 0 {
+		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
+	}
+	return checkSharedDiskLimit(spec)
+}
+
+// checkFlowSupport returns an error if the flow model cannot run spec.
+func checkFlowSupport(spec *scenario.Spec) error {
+	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
+		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
+	}
+	if feature, line := flow.FindUnsupported(spec); feature != "" {
+		return fmt.Errorf("%s:%d: not yet supported: a day with %s; leave it out, or simulate a few minutes around it with --plane batch", spec.Source, line, feature)
+	}
+	return nil
+}
+
+// noSuitableModelError explains why no model can be chosen automatically for a scenario that the
+// flow model does not support. The scenario either also needs a flow-only feature, fails with
+// batchErr, or is too large for the batch model.
+func noSuitableModelError(spec *scenario.Spec, batchErr error, exceededLimit string) error {
+	feature, line := flow.FindUnsupported(spec)
+	unsupported := spec.UnsupportedBy(scenario.BatchModel)
+	switch {
+	case feature != "" && len(unsupported) > 0:
+		p := unsupported[0]
+		flowOnlyFeature, _, _ := strings.Cut(strings.TrimPrefix(p.Message, "not yet supported by the batch plane: "), "; ")
+		p.Message = fmt.Sprintf("%s can be simulated as a day only, and %s (line %d) only batch by batch; leave one of them out", flowOnlyFeature, feature, line)
+		return p
+	case batchErr != nil:
+		return batchErr
+	case feature == "": // the unsupported feature is a scenario key that the parser flagged
+		p := spec.UnsupportedBy(scenario.FlowModel)[0]
+		feature, _, _ = strings.Cut(strings.TrimPrefix(p.Message, "not yet supported: a day with "), "; ")
+		line = p.Line
+	}
+	return scenario.Problem{File: spec.Source, Line: line, Column: 1, Message: fmt.Sprintf(
+		"%s can only be simulated batch by batch, which takes long for %s; leave it out, simulate a shorter time or lower rates, or force it with --plane batch", feature, exceededLimit)}
+}
+
+// exceededBatchLimit describes the size that keeps the batch model from being chosen automatically,
+// or returns "" if spec is small enough.
+func exceededBatchLimit(spec *scenario.Spec) string {
+	if partitions := countPartitions(spec); partitions > maxAutoBatchPartitions {
+		return fmt.Sprintf("%d partitions", partitions)
+	}
+	if events := batch.EstimateEvents(spec); events > maxAutoBatchEvents {
+		return fmt.Sprintf("about %.0f million events a run", events/1e6)
+	}
+	return ""
+}
+
+// maxAutoBatchPartitions is the most partitions for which the batch model is chosen automatically.
+// Each invariant check visits every partition, which takes a few seconds per replication at this
+// size.
+const maxAutoBatchPartitions = 20_000
+
+func countPartitions(spec *scenario.Spec) int {
+	n := 0
+	for i := range spec.Topics {
+		n += spec.Topics[i].Partitions
+	}
+	return n
+}
+
+// maxBrokersPerSharedDisk is how many brokers can share one machine's disk in models/host.
+const maxBrokersPerSharedDisk = 64
+
+// checkSharedDiskLimit returns an error if more brokers share a disk than the host model supports.
+func checkSharedDiskLimit(spec *scenario.Spec) error {
+	shared := 0
+	for i := range spec.Clusters[0].Brokers {
+		if spec.Clusters[0].Brokers[i].Hardware.DiskShared {
+			shared++
+		}
+	}
+	if shared > maxBrokersPerSharedDisk {
+		return fmt.Errorf("not yet supported: %d brokers of scenario %s on one shared disk; the hardware profile shares it under at most %d, "+
+			"so use fewer brokers, or a profile of machines of their own such as m7g.xlarge", shared, spec.Name, maxBrokersPerSharedDisk)
+	}
+	return nil
+}
+
+// Grid returns the time grid of a scenario's time series, which measured runs also use.
+func Grid(spec *scenario.Spec) (result.Grid, error) {
+	batchModel, err := batch.New(spec)
+	if err != nil {
+		return result.Grid{}, err
+	}
+	return batchModel.Grid(), nil
+}

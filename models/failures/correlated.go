@@ -1,0 +1,97 @@
+package failures
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// ExpandFailure returns the concrete faults that make up one failure of a unit, in chronological
+// order and starting at time 0. All affected brokers have the same downtime. The result may be
+// empty if only a share of a rack fails.
+func ExpandFailure(spec *scenario.Spec, random *scenario.Fault, unit scenario.Target, downtime time.Duration, draws *rng.Stream) []scenario.Fault {
+	config := random.Process
+	targets := []scenario.Target{unit}
+	switch t := &config.Together; {
+	case t.Copies:
+		targets = drawPartitionReplicas(spec, unit.Cluster, draws)
+	case t.Brokers > 0:
+		targets = drawBrokers(spec, unit, t.Brokers, draws)
+	case t.Share > 0 && (t.Share < 1 || t.Within > 0 || config.Emptied > 0):
+		targets = slices.DeleteFunc(brokersOf(spec, unit), func(scenario.Target) bool { return !draws.Bernoulli(t.Share) })
+	}
+	delays := make([]time.Duration, len(targets)) // the first fault is immediate; the others follow within Together.Within
+	for i := 1; i < len(delays); i++ {
+		delays[i] = draws.UniformDuration(0, config.Together.Within)
+	}
+	slices.Sort(delays)
+	faults := make([]scenario.Fault, len(targets))
+	for i, target := range targets {
+		faults[i] = concreteFault(random, delays[i], downtime, target)
+		if config.Emptied > 0 && draws.Bernoulli(config.Emptied) {
+			faults[i].Kind = scenario.DiskLoss
+		}
+	}
+	return faults
+}
+
+// brokersOf returns the brokers of unit if it is a rack, and otherwise all brokers of its cluster.
+func brokersOf(spec *scenario.Spec, unit scenario.Target) []scenario.Target {
+	var all []scenario.Target
+	for b := range spec.Clusters[unit.Cluster].Brokers {
+		if unit.Kind != scenario.TargetRack || spec.Clusters[unit.Cluster].Brokers[b].Rack == unit.Rack {
+			all = append(all, scenario.Target{Kind: scenario.TargetBroker, Cluster: unit.Cluster, Node: b + 1})
+		}
+	}
+	return all
+}
+
+// drawBrokers draws up to n brokers of a unit in random order. If the unit is a broker, it comes
+// first and the others are from its rack.
+func drawBrokers(spec *scenario.Spec, unit scenario.Target, n int, draws *rng.Stream) []scenario.Target {
+	var chosen []scenario.Target
+	scope := unit
+	if unit.Kind == scenario.TargetBroker {
+		chosen = append(chosen, unit)
+		scope = scenario.Target{Kind: scenario.TargetRack, Cluster: unit.Cluster, Rack: spec.Clusters[unit.Cluster].Brokers[unit.Node-1].Rack}
+	}
+	others := slices.DeleteFunc(brokersOf(spec, scope), func(b scenario.Target) bool { return b == unit })
+	for len(chosen) < n && len(others) > 0 {
+		i := draws.IntN(len(others))
+		chosen = append(chosen, others[i])
+		others = slices.Delete(others, i, i+1)
+	}
+	return chosen
+}
+
+// drawPartitionReplicas returns targets for all replicas of a random partition of a cluster. The
+// followers come before the leader, because any of them could take over if the leader failed first.
+func drawPartitionReplicas(spec *scenario.Spec, cluster int, draws *rng.Stream) []scenario.Target {
+	partitions := 0
+	for i := range spec.Topics {
+		if spec.Topics[i].Cluster == cluster {
+			partitions += spec.Topics[i].Partitions
+		}
+	}
+	if partitions == 0 {
+		return nil
+	}
+	partition := draws.IntN(partitions)
+	for i := range spec.Topics {
+		topic := &spec.Topics[i]
+		if topic.Cluster != cluster {
+			continue
+		}
+		if partition >= topic.Partitions {
+			partition -= topic.Partitions
+			continue
+		}
+		targetOf := func(kind scenario.TargetKind) scenario.Target {
+			return scenario.Target{Kind: kind, Cluster: cluster, Topic: i, Partition: partition}
+		}
+		return append(slices.Repeat([]scenario.Target{targetOf(scenario.TargetFollowerOf)}, topic.ReplicationFactor-1), targetOf(scenario.TargetLeaderOf))
+	}
+	return nil
+}

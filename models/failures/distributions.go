@@ -1,0 +1,76 @@
+package failures
+
+import (
+	"math"
+	"time"
+
+	"gonum.org/v1/gonum/mathext"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// drawUptime draws the time from a unit's recovery to its next failure.
+func drawUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
+	switch p.Law {
+	case scenario.WeibullFaults:
+		return saturatingDuration(weibullScale(p) * math.Pow(s.Exp(), 1/p.Shape))
+	case scenario.LognormalFaults:
+		return s.LognormalDuration(p.Median, p.P99)
+	case scenario.ExponentialFaults, scenario.TracedFaults:
+	}
+	return drawExponentialUptime(p, s)
+}
+
+// drawExponentialUptime draws a memoryless time between failures.
+func drawExponentialUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
+	if p.PerYear > 0 {
+		return saturatingDuration(s.Exp() * p.MeanUptime())
+	}
+	return s.ExpDuration(p.MTBF)
+}
+
+// drawFirstUptime draws the time from the start of a run to a unit's first failure. A run starts on
+// a random day in the life of a long-running cluster, not with new machines. The remaining uptime
+// therefore has the density (1 − F(t)) / mean, the equilibrium distribution of a renewal process,
+// which makes failures as frequent at the start as later.
+func drawFirstUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
+	switch p.Law {
+	case scenario.WeibullFaults:
+		// With F(t) = 1 − exp(−(t/scale)^k), (t/scale)^k has a gamma distribution with shape 1/k.
+		return saturatingDuration(weibullScale(p) * math.Pow(mathext.GammaIncRegInv(1/p.Shape, s.OpenFloat64()), 1/p.Shape))
+	case scenario.LognormalFaults:
+		// A random instant falls into an uptime with a probability proportional to its length,
+		// which multiplies the median by exp(σ²). A uniform fraction of that uptime remains.
+		sigma := math.Log(float64(p.P99)/float64(p.Median)) / rng.Z99
+		return saturatingDuration(float64(p.Median) * math.Exp(sigma*sigma+sigma*s.Norm()) * s.Float64())
+	case scenario.ExponentialFaults, scenario.TracedFaults:
+	}
+	return drawExponentialUptime(p, s)
+}
+
+// weibullScale returns the scale of the Weibull distribution whose mean, scale × Γ(1 + 1/k), is the
+// MTBF.
+func weibullScale(p *scenario.FaultProcess) float64 {
+	return float64(p.MTBF) / math.Gamma(1+1/p.Shape)
+}
+
+// drawDowntime draws how long a unit is down, at least one nanosecond.
+func drawDowntime(d *scenario.RandomDuration, s *rng.Stream) time.Duration {
+	switch d.Distribution {
+	case scenario.ExponentialTime:
+		return max(1, s.ExpDuration(d.Mean))
+	case scenario.LognormalTime:
+		return max(1, s.LognormalDuration(d.Median, d.P99))
+	case scenario.FixedTime:
+	}
+	return d.Mean
+}
+
+// saturatingDuration converts x nanoseconds to a duration, clamping it to the maximum on overflow.
+func saturatingDuration(x float64) time.Duration {
+	if x >= math.MaxInt64 {
+		return math.MaxInt64
+	}
+	return time.Duration(x)
+}

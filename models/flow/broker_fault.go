@@ -1,0 +1,280 @@
+package flow
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A brokerFault is a fault that takes brokers down, with its target resolved to broker IDs.
+type brokerFault struct {
+	at           sim.Time
+	kind         scenario.FaultKind
+	downtime     time.Duration // Forever if the brokers never return
+	recoveryTime time.Duration // log recovery after an unclean shutdown
+	staleLogTime time.Duration // time since the logs last grew, if the fault interrupts a recovery
+	catchUpTime  time.Duration // until the last partition has caught up; Forever if it never does
+	catchUps     []catchUp     // sorted by partition; omits partitions that catch up at once
+	brokers      []kafka.BrokerID
+	voters       []int // controllers that fail too, with the batch model's IDs (from 101)
+	fault        *scenario.Fault
+	replacement  *scenario.Fault // fault that replaces the broker with an empty machine, or nil
+}
+
+// restartAt returns the time at which the brokers are running again.
+func (b *brokerFault) restartAt() sim.Time {
+	if b.downtime == scenario.Forever {
+		return sim.Never
+	}
+	return b.at.Add(b.downtime)
+}
+
+// recoveredAt returns the time at which the brokers finish log recovery.
+func (b *brokerFault) recoveredAt() sim.Time { return b.restartAt().Add(b.recoveryTime) }
+
+// outOfSyncTime returns the time from the fault until the brokers have caught up.
+func (b *brokerFault) outOfSyncTime() time.Duration {
+	if b.downtime == scenario.Forever || b.catchUpTime == scenario.Forever {
+		return scenario.Forever
+	}
+	return b.downtime + b.recoveryTime + b.catchUpTime
+}
+
+// inSyncAt returns the time at which the brokers have caught up.
+func (b *brokerFault) inSyncAt() sim.Time { return b.at.Add(b.outOfSyncTime()) }
+
+// resolveBrokerFaults resolves the targets of the scenario's broker faults and returns them in time
+// order, together with the crashes in diskFull. It returns a warning for each fault that has no
+// live target.
+func (d *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Stream) (all []brokerFault, warnings []string) {
+	spec, c := d.spec, &d.cluster
+	all = slices.Clone(diskFull)
+	faults := make([]int, 0, len(spec.Faults))
+	for i := range spec.Faults {
+		if f := &spec.Faults[i]; isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetMember {
+			faults = append(faults, i)
+		}
+	}
+	slices.SortStableFunc(faults, func(a, b int) int { return int(spec.Faults[a].At - spec.Faults[b].At) })
+	for _, group := range groupSimultaneous(spec, faults) {
+		i := group[0]
+		f := &spec.Faults[i]
+		at := sim.Time(f.At)
+		c.seekPlacement(at)
+		var brokers []kafka.BrokerID
+		for _, k := range group {
+			brokers = append(brokers, c.targetBrokers(&spec.Faults[k].Target, all, at, random)...)
+		}
+		slices.Sort(brokers)
+		brokers = slices.Compact(brokers)
+		if len(brokers) == 0 && f.Target.Kind == scenario.TargetRack {
+			continue // the rack has only controllers, and the flow model simulates only brokers
+		}
+		if f.Kind == scenario.ReplaceBroker && len(brokers) > 0 {
+			all = appendReplacement(spec, all, f, brokers[0])
+			interruptRecovery(all[:len(all)-1], &all[len(all)-1])
+			continue
+		}
+		if f.Kind == scenario.RollingRestart {
+			all = d.appendRollingRestart(all, f, brokers)
+			continue
+		}
+		brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) })
+		if len(brokers) == 0 {
+			if text := skippedFaultWarning(i, f); !slices.Contains(warnings, text) {
+				warnings = append(warnings, text)
+			}
+			continue
+		}
+		all = d.appendWithRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, voters: votersInLostRack(&spec.Clusters[f.Target.Cluster], f), fault: f})
+	}
+	runEnd := sim.Time(spec.Duration + spec.Drain) // a slow rolling restart may outlast the run
+	all = slices.DeleteFunc(all, func(b brokerFault) bool { return b.at >= runEnd })
+	slices.SortStableFunc(all, func(a, b brokerFault) int { return int(a.at - b.at) })
+	c.markQuorumLoss(spec, all)
+	return all, warnings
+}
+
+// minInterchangeableBrokers is the number of simultaneous faults from which their brokers are
+// treated as interchangeable. Sampling them separately needs one partition for each combination of
+// brokers, which means hundreds when a whole cluster fails.
+const minInterchangeableBrokers = 6
+
+// groupSimultaneous groups the indexes of identical faults that hit many brokers at the same time.
+// Every other fault forms a group of its own.
+func groupSimultaneous(spec *scenario.Spec, faults []int) (groups [][]int) {
+	grouped := map[int]bool{}
+	for n, i := range faults {
+		if grouped[i] {
+			continue
+		}
+		f, group := &spec.Faults[i], []int{i}
+		for _, k := range faults[n+1:] {
+			other := &spec.Faults[k]
+			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
+				break
+			}
+			if other.Kind == f.Kind && other.Duration == f.Duration && other.Target.Kind == f.Target.Kind && other.Target.Cluster == f.Target.Cluster {
+				group = append(group, k)
+			}
+		}
+		if len(group) < minInterchangeableBrokers {
+			group = group[:1]
+		}
+		for _, k := range group {
+			grouped[k] = true
+		}
+		groups = append(groups, group)
+	}
+	return groups
+}
+
+// skippedFaultWarning returns the warning for fault i, whose target is already down.
+func skippedFaultWarning(i int, f *scenario.Fault) string {
+	if f.IsSampled {
+		return scenario.SkippedRandomFaultsWarning
+	}
+	return fmt.Sprintf("fault %d (line %d) at %s was skipped: its target is down already", i+1, f.Line, f.At)
+}
+
+// markQuorumLoss adds to each fault the controllers that run in its brokers (combined mode), if
+// their failure leaves no quorum. Otherwise another controller takes over within about 3 s
+// (kafka.md A.8), which the flow model ignores.
+func (c *cluster) markQuorumLoss(spec *scenario.Spec, all []brokerFault) {
+	for i := range all {
+		b := &all[i]
+		voters := c.colocatedControllers(spec, b)
+		if len(voters) == 0 {
+			continue
+		}
+		clusterIndex, down := c.clusterOf(b.brokers[0]), slices.Clone(voters)
+		for k := range all {
+			if x := &all[k]; x.at < b.restartAt() && b.at < x.restartAt() && c.clusterOf(x.brokers[0]) == clusterIndex {
+				down = append(down, c.colocatedControllers(spec, x)...)
+			}
+		}
+		slices.Sort(down)
+		if 2*len(slices.Compact(down)) >= spec.Clusters[clusterIndex].VoterCount() {
+			b.voters = voters
+		}
+	}
+}
+
+// colocatedControllers returns the controllers that run in the brokers of a fault, with the IDs
+// that the batch model uses for them.
+func (c *cluster) colocatedControllers(spec *scenario.Spec, b *brokerFault) []int {
+	clusterIndex := c.clusterOf(b.brokers[0])
+	if spec.Clusters[clusterIndex].Controllers > 0 {
+		return nil
+	}
+	var voters []int
+	for i, v := range spec.Clusters[clusterIndex].VotingBrokers() {
+		if slices.Contains(b.brokers, kafka.BrokerID(c.brokerOffset[clusterIndex]+v+1)) {
+			voters = append(voters, 101+i)
+		}
+	}
+	return voters
+}
+
+// votersInLostRack returns the controllers in the rack that a rack loss takes down, or nil for
+// other faults.
+func votersInLostRack(c *scenario.Cluster, f *scenario.Fault) []int {
+	if f.Kind != scenario.RackLoss {
+		return nil
+	}
+	var voters []int
+	for i, rack := range c.VoterRacks() {
+		if rack == f.Target.Rack {
+			voters = append(voters, 101+i)
+		}
+	}
+	return voters
+}
+
+// isBrokerFault reports whether a fault of this kind takes brokers down.
+func isBrokerFault(kind scenario.FaultKind) bool {
+	switch kind { //nolint:exhaustive // the others hit clients, controllers or networks
+	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss,
+		scenario.DiskLoss, scenario.RackLoss, scenario.RollingRestart, scenario.ReplaceBroker:
+		return true
+	}
+	return false
+}
+
+// heartbeatWait approximates how long a broker waits for the controller's permission to shut down,
+// and again to be unfenced after it starts. Each wait is one broker.heartbeat.interval.ms (kafka.md
+// I).
+const heartbeatWait = 2 * time.Second
+
+// appendRollingRestart appends one fault per broker. Each broker stops after the previous one has
+// restarted and the configured pause has passed.
+func (d *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault, brokers []kafka.BrokerID) []brokerFault {
+	c, at := &d.cluster, sim.Time(f.At)
+	for _, b := range brokers {
+		// The fault's duration starts when the process has exited, which takes a fifth of the
+		// startup time (batch.exitLaw).
+		start := c.brokers[b-1].Hardware.CleanLoad.Median
+		downtime := heartbeatWait + start/5 + f.Duration
+		all = d.appendWithRecovery(all, brokerFault{at: at, kind: scenario.BrokerStop, downtime: downtime, brokers: []kafka.BrokerID{b}, fault: f})
+		at = at.Add(downtime + start + heartbeatWait + f.Pause)
+	}
+	return all
+}
+
+// isDown reports whether a broker is down at the given time.
+func isDown(all []brokerFault, broker kafka.BrokerID, at sim.Time) bool {
+	return activeFaultIndex(all, broker, at) >= 0
+}
+
+// activeFaultIndex returns the index of the fault that keeps a broker down at the given time, or
+// -1.
+func activeFaultIndex(all []brokerFault, broker kafka.BrokerID, at sim.Time) int {
+	return slices.IndexFunc(all, func(b brokerFault) bool {
+		return b.at <= at && at < b.restartAt() && slices.Contains(b.brokers, broker)
+	})
+}
+
+// firstLiveReplica returns the first replica of a partition that is neither down nor recovering at
+// the given time, or NoBroker.
+func (c *cluster) firstLiveReplica(p int32, all []brokerFault, at sim.Time) kafka.BrokerID {
+	for _, b := range c.replicas[p] {
+		if !slices.ContainsFunc(all, func(x brokerFault) bool { return x.at <= at && at < x.recoveredAt() && slices.Contains(x.brokers, b) }) {
+			return b
+		}
+	}
+	return kafka.NoBroker
+}
+
+// targetBrokers returns the brokers that a fault target selects at the given time.
+func (c *cluster) targetBrokers(t *scenario.Target, all []brokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
+	switch t.Kind { //nolint:exhaustive // the others name all brokers, or none and are refused before
+	case scenario.TargetBroker:
+		return []kafka.BrokerID{kafka.BrokerID(c.brokerOffset[t.Cluster] + t.Node)}
+	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
+		p := int32(c.firstPartition[t.Topic] + t.Partition)
+		leader := c.firstLiveReplica(p, all, at)
+		if t.Kind == scenario.TargetLeaderOf && leader != kafka.NoBroker {
+			return []kafka.BrokerID{leader}
+		}
+		for _, b := range c.replicas[p] {
+			if b != leader && !isDown(all, b, at) {
+				return []kafka.BrokerID{b}
+			}
+		}
+		return nil
+	case scenario.TargetRandomBroker:
+		brokers := slices.DeleteFunc(c.brokersOf(t.Cluster), func(b kafka.BrokerID) bool { return isDown(all, b, at) })
+		if len(brokers) == 0 {
+			return nil
+		}
+		return []kafka.BrokerID{brokers[random.IntN(len(brokers))]}
+	}
+	return slices.DeleteFunc(c.brokersOf(t.Cluster), func(b kafka.BrokerID) bool {
+		return t.Kind == scenario.TargetRack && c.brokers[b-1].Rack != t.Rack
+	})
+}

@@ -1,0 +1,155 @@
+package flow
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// In sixBrokerScenario, each broker receives 20 MB/s: 40,000 records/s of 1 KB with a replication
+// factor of 3.
+const sixBrokerScenario = `scenario: six
+duration: 10 h
+cluster: {brokers: 6, racks: 3, hardware: {profile: i3en.2xlarge, network: 1000 MB/s, disk_write: 100 MB/s}}
+topics: [{name: t, partitions: 60, replication_factor: 3}]
+producers: [{name: p, topic: t, instances: 6, rate: 40k/s, record_size: 1 KB}]
+consumers: [{group: g, topics: [t], members: 4, processing: {time: 0.01 ms}}]
+`
+
+// newTestSimulation returns a simulation without an incident sampler.
+func newTestSimulation(t *testing.T, text string, overrides ...string) *simulation {
+	t.Helper()
+	return New(parseSpec(t, text, overrides...)).plan.newSimulation(context.Background(), nil, 1)
+}
+
+// TestReturningBrokerCatchUpTime checks that the catch-up time is the missed data divided by the
+// spare bandwidth. A broker misses 20 MB/s during its downtime and 5 s of startup, and catches up
+// at 100 - 20 MB/s. The page cache absorbs 15 % of its size at once: 7.9 GB of 49 GiB, or 1.6 GB of
+// 10 GiB. Leaders read from disk any data that has left their page cache.
+func TestReturningBrokerCatchUpTime(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name          string
+		fault         brokerFault
+		overrides     []string
+		wantDuration  time.Duration
+		wantDiskReads bool
+	}{
+		{"one broker", brokerFault{downtime: 10 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.config.num.replica.fetchers", "8"}, (12100 - 7900) * time.Second / 80, false},
+		{"after half an hour with 10 GiB of memory", brokerFault{downtime: 30 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.hardware.page_cache", "10 GiB"}, (36100 - 1600) * time.Second / 80, true},
+		{"one without its disks, after three hours", brokerFault{kind: scenario.DiskLoss, downtime: time.Hour, brokers: []kafka.BrokerID{2}}, nil, (216100 - 7900) * time.Second / 80, true},
+		{"a moment", brokerFault{downtime: 2 * time.Second, brokers: []kafka.BrokerID{2}}, []string{"producers.p.rate", "100/s"}, 0, false},
+		// The one surviving broker of three sends the 2 x 40 MB/s that the others missed. Its
+		// network has 200 MB/s, minus 40 for consumers and 80 for new records.
+		{
+			"all but one",
+			brokerFault{downtime: 10 * time.Minute, brokers: []kafka.BrokerID{1, 2}},
+			[]string{"cluster.brokers", "3", "cluster.hardware.network", "200 MB/s", "cluster.config.num.replica.fetchers", "8"},
+			605 * time.Second * 80 / 80, false,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			d := newTestSimulation(t, sixBrokerScenario, c.overrides...)
+			c.fault.at = 2 * 3600e9
+			d.brokerFaults = []brokerFault{c.fault}
+			d.simulateCatchUp()
+			if got := d.brokerFaults[0].catchUpTime; !isNear(got, c.wantDuration, c.wantDuration/50+time.Second) {
+				t.Errorf("it copies for %v, want %v", got, c.wantDuration)
+			}
+			reads := slices.ContainsFunc(d.extraLoads, func(s extraLoad) bool {
+				return slices.ContainsFunc(s.byBroker, func(t traffic) bool { return t.read > 0 })
+			})
+			if reads != c.wantDiskReads {
+				t.Errorf("others read from their disks: %t, want %t", reads, c.wantDiskReads)
+			}
+		})
+	}
+}
+
+// TestDiskOverloadsWhenBurstCreditRunsOut uses a disk with a baseline of 10 MB/s that can burst to
+// 30 MB/s for half an hour. A load of 20 MB/s uses credit at half that rate, so the credit lasts
+// one hour.
+func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
+	t.Parallel()
+	use := func(overrides ...string) (*tally.Counts, []string) {
+		d := newTestSimulation(t, sixBrokerScenario, append(overrides, "cluster.hardware.disk_write", "10 MB/s")...)
+		s := new(tally.Counts)
+		d.fillBrokerLoad(s, d.steadyIntervals())
+		return s, d.warnings
+	}
+	_, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min")
+	const want = "6 brokers get more than their disk can do, first about 1 h into the run, when their burst credit has ended: what has to wait for that a day does not count"
+	if len(warnings) != 1 || warnings[0] != want {
+		t.Errorf("the day warns %q, want %q", warnings, want)
+	}
+	s, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min", "duration", "50 min")
+	if len(warnings) > 0 || s.PeakUtilization.Value > 0.7 {
+		t.Errorf("as long as there is credit the day warns %q, and %.0f %% of the disk are in use; want two thirds", warnings, 100*s.PeakUtilization.Value)
+	}
+}
+
+// TestLaggingGroupIsLimitedByDiskReads stops a group for ten minutes whose members can process five
+// times the load. Each 30 MB/s disk needs 20 MB/s for writes but gives half of its capacity to
+// reads. Three brokers therefore deliver 45,000 records/s while 20,000 arrive.
+func TestLaggingGroupIsLimitedByDiskReads(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: away
+duration: 1 h
+cluster: {brokers: 3, hardware: {profile: i3en.2xlarge, disk_write: 30 MB/s, disk_read: 30 MB/s, page_cache: 100 MB}}
+topics: [{name: t, partitions: 12, replication_factor: 3}]
+producers: [{name: p, topic: t, instances: 6, rate: 20k/s, record_size: 1 KB}]
+consumers: [{group: g, topics: [t], members: 12, processing: {time: 0.12 ms}, client: java, protocol: cooperative}]
+faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 min}]
+`
+	catchUpTime := func(overrides ...string) (time.Duration, *consumerGroup) {
+		d := newTestSimulation(t, text, overrides...)
+		g := newConsumerGroup(d.spec, 0, d.streams, d.oneWayDelays[0], 1)
+		g.metrics.initialize(d.plan, 0)
+		g.coldReads = d.newColdReads(0)
+		g.formGroup()
+		loadEnds, last := d.endTimes()
+		g.scheduleFaults(d.spec, 0)
+		g.timeline = groupTimeline{nil, loadEnds, last}
+		runGroups(g)
+		for i, x := range slices.Backward(g.metrics.points) {
+			if x.lag > 20_000 {
+				return time.Duration(i)*g.metrics.step - 20*time.Minute, g
+			}
+		}
+		return 0, g
+	}
+	// The lag starts at 600 s and shrinks by 45/20 - 1 seconds per second. The last 5 s come from
+	// the page cache.
+	fromDisk, g := catchUpTime()
+	if want := 480 * time.Second; !isNear(fromDisk, want, 30*time.Second) {
+		t.Errorf("it is level after %v, want %v", fromDisk, want)
+	}
+	if most := time.Duration(g.metrics.lagTime.Max()); !isNear(most, 10*time.Minute, 15*time.Second) {
+		t.Errorf("it is up to %v behind, want the ten minutes", most)
+	}
+	if n := len(g.coldReads.extraLoads); n != 1 || !isNear(time.Duration(g.coldReads.extraLoads[0].perBroker.read), 15e6, 1e6) {
+		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.coldReads.extraLoads)
+	}
+	if fromMemory, g := catchUpTime("cluster.hardware.page_cache", "100 GB"); !isNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.coldReads.extraLoads) > 0 {
+		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.coldReads.extraLoads)
+	}
+}
+
+// TestRackLossIncidentIncludesAllBrokersOfRack checks that the sampled incident fails every broker
+// of the rack. A partition has a replica on only one of them, but clients that look for the new
+// leader contact the others too.
+func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
+	t.Parallel()
+	d := newTestSimulation(t, sixBrokerScenario)
+	lost := brokerFault{kind: scenario.RackLoss, downtime: time.Minute, brokers: []kafka.BrokerID{1, 4}, fault: new(scenario.Fault)}
+	x := incident{[]brokerFault{lost}}
+	_, numbers := x.classifyPartitions(&d.cluster)
+	if faults, brokers := x.batchFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
+		t.Errorf("a partition stands on %d of them, and %d die by %d faults; want 1, 2 and 2", numbers[0], brokers, len(faults))
+	}
+}

@@ -1,0 +1,268 @@
+package flow
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A memberEvent is a scheduled event for one member of a group, or for all members that the group
+// has when it occurs.
+type memberEvent struct {
+	at         sim.Time
+	member     int32
+	kind       memberEventKind
+	factor     float64  // slowdown factor of a slow_downstream fault
+	faultIndex int      // index into Spec.Faults, for faultOnAllMembers and nodeFails
+	until      sim.Time // end of the outage, for clusterGoesDown
+}
+
+type memberEventKind uint8
+
+const (
+	memberCrashes memberEventKind = iota + 1
+	memberLeaves
+	memberStarts
+	memberPauses
+	memberResumes
+	memberSlows
+	memberRecovers
+	faultOnAllMembers
+	clusterGoesDown
+	serviceLatencyChanges
+	nodeFails
+	memberRescheduled // the member moves to another node
+)
+
+// scheduleFaults schedules the scenario's faults that affect members of the group. A fault on all
+// members is expanded only when it occurs, because an autoscaler may change the group's size.
+func (g *consumerGroup) scheduleFaults(spec *scenario.Spec, group int) {
+	g.faults = spec.Faults
+	for i := range spec.Faults {
+		f := &spec.Faults[i]
+		switch begins, _ := memberEventsOf(f.Kind); {
+		case f.Kind == scenario.NodeLoss && f.Target.Group == group:
+			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: nodeFails, faultIndex: i})
+		case begins == 0:
+		case f.Target.IncludesAllClientsOf(g.spec.Cluster), f.Target.Kind == scenario.TargetMember && f.Target.Group == group && f.Target.Node == 0:
+			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: faultOnAllMembers, faultIndex: i})
+		case f.Target.Kind == scenario.TargetMember && f.Target.Group == group:
+			g.scheduleFault(f, int32(f.Target.Node-1), sim.Time(f.At))
+		}
+	}
+}
+
+// scheduleFault schedules the start and the end of a fault for one member, and returns the end
+// time.
+func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.Time {
+	begins, ends := memberEventsOf(f.Kind)
+	g.scheduleEvent(memberEvent{at: at, member: member, kind: begins, factor: f.Factor})
+	moves := ends == memberStarts && g.spec.CanReassignConnectTasks()
+	if moves {
+		g.taskRestartTime = g.spec.TaskRestartTime(f, at.Sub(0), g.taskRestartTime)
+		g.scheduleEvent(memberEvent{at: sim.Time(g.taskRestartTime), member: member, kind: ends})
+	}
+	if f.Duration == scenario.Forever {
+		return at
+	}
+	back := at.Add(f.Duration)
+	if ends == memberStarts {
+		back = back.Add(g.spec.Startup)
+	}
+	if !moves {
+		g.scheduleEvent(memberEvent{at: back, member: member, kind: ends, factor: f.Factor})
+	}
+	return back
+}
+
+// scheduleFaultOnAllMembers schedules a fault for all current members. A rolling restart affects
+// one pod at a time.
+func (g *consumerGroup) scheduleFaultOnAllMembers(f *scenario.Fault) {
+	at := g.now
+	for i := range g.desiredMembers() {
+		back := g.scheduleFault(f, int32(i), at)
+		if f.Kind == scenario.RollingRestart && g.spec.PodOf(i+1) != g.spec.PodOf(i) {
+			at = back.Add(f.Pause)
+		}
+	}
+}
+
+// scheduleEvent inserts an event after all pending events with the same or an earlier time.
+func (g *consumerGroup) scheduleEvent(f memberEvent) {
+	at := sort.Search(len(g.pendingEvents), func(i int) bool { return g.pendingEvents[i].at > f.at })
+	g.pendingEvents = slices.Insert(g.pendingEvents, at, f)
+}
+
+// memberEventsOf returns the events with which a kind of fault starts and ends for a member. Both
+// are 0 if the fault does not affect members.
+func memberEventsOf(kind scenario.FaultKind) (begins, ends memberEventKind) {
+	switch kind { //nolint:exhaustive // the others do not happen to members
+	case scenario.ConsumerCrash:
+		return memberCrashes, memberStarts
+	case scenario.ConsumerStop, scenario.RollingRestart:
+		return memberLeaves, memberStarts
+	case scenario.ConsumerPause:
+		return memberPauses, memberResumes
+	case scenario.SlowDownstream:
+		return memberSlows, memberRecovers
+	}
+	return 0, 0
+}
+
+// applyEvent applies a member event at the current time.
+func (g *consumerGroup) applyEvent(f *memberEvent) {
+	if f.kind == faultOnAllMembers {
+		g.scheduleFaultOnAllMembers(&g.faults[f.faultIndex])
+		return
+	}
+	if f.kind == memberStarts && int(f.member) >= g.desiredMembers() {
+		return // the autoscaler has removed the member in the meantime
+	}
+	if g.applyNodeEvent(f) {
+		return
+	}
+	m, c := &g.members[f.member], &g.membership.Members[f.member]
+	if g.failedToForm {
+		c.Up = f.kind == memberStarts || c.Up && f.kind != memberCrashes && f.kind != memberLeaves
+		g.metrics.recordMemberCount(g)
+		return
+	}
+	g.keepsUpUntil = 0
+	g.membership.Wake(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
+	switch f.kind {
+	case faultOnAllMembers, serviceLatencyChanges, nodeFails, memberRescheduled: // already handled above or by the caller
+	case clusterGoesDown:
+		g.handleClusterOutage(f.until)
+	case memberCrashes:
+		g.markLagging(f.member)
+		// The flow model tracks the size of polls but not their start times, so the crash comes at
+		// a random point of the poll.
+		work := m.pollEnd.Sub(m.pollStart)
+		m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
+		m.pollEnd = m.pollStart.Add(work)
+		g.membership.Crash(f.member, g.now.Sub(m.lastCommit(g, g.now)))
+		g.applyOwnershipChanges()
+		m.pollRanges, m.pollRecords, g.hasDiverged = m.pollRanges[:0], 0, true
+	case memberLeaves:
+		g.membership.Leave(f.member, m.remainingPollTime(g.now))
+	case memberStarts:
+		g.membership.Start(f.member)
+	case memberPauses:
+		if c.Up && !c.Paused {
+			g.markLagging(f.member)
+			g.membership.Pause(f.member, g.now.Sub(m.lastCommit(g, g.now)))
+			g.pauseMember(f.member)
+		}
+	case memberResumes:
+		if c.Paused {
+			g.resumeMember(f.member)
+		}
+	case memberSlows:
+		m.slowdown *= f.factor
+		g.slowedCount++
+	case memberRecovers:
+		m.slowdown /= f.factor
+		g.slowedCount--
+	}
+	g.metrics.recordMemberCount(g)
+}
+
+// remainingPollTime returns how long the member needs to finish its current poll.
+func (m *consumer) remainingPollTime(now sim.Time) time.Duration {
+	if m.pollRecords == 0 {
+		return 0
+	}
+	return max(0, m.pollEnd.Sub(now))
+}
+
+// A groupTimeline holds a group's pending read outages and end times. The load stops at loadEnd,
+// and the group may drain its backlog until runEnd.
+type groupTimeline struct {
+	readOutages     []readOutage
+	loadEnd, runEnd sim.Time
+}
+
+// runGroups simulates groups to the end of the run, always advancing the group with the earliest
+// next event.
+func runGroups(groups ...*consumerGroup) {
+	for {
+		var first *consumerGroup
+		soonest := sim.Never
+		for _, g := range groups {
+			if next := g.nextEventTime(); next < soonest {
+				first, soonest = g, next
+			}
+		}
+		if first == nil {
+			break
+		}
+		first.advanceAndApplyEvents(soonest)
+	}
+	for _, g := range groups {
+		g.metrics.recordMemberCount(g)
+		g.metrics.progress.appendPoint(g, g.now, g.now) // the final counts hold for all later points
+		g.countRemainingBacklog()
+	}
+}
+
+// nextEventTime returns the time of the group's next event, or Never if the group has finished.
+func (g *consumerGroup) nextEventTime() sim.Time {
+	c := &g.timeline
+	next := c.loadEnd
+	if g.now >= c.loadEnd {
+		if g.now >= c.runEnd || len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 {
+			return sim.Never
+		}
+		next = min(g.now.Add(time.Second), c.runEnd)
+	}
+	if len(c.readOutages) > 0 {
+		next = min(next, c.readOutages[0].from)
+	}
+	if len(g.pendingEvents) > 0 {
+		next = min(next, g.pendingEvents[0].at)
+	}
+	return min(next, g.autoscaler.nextEvaluation(), g.state.nextProbe(g.now))
+}
+
+// advanceAndApplyEvents advances the group to the given time and applies all events that are due.
+func (g *consumerGroup) advanceAndApplyEvents(next sim.Time) {
+	g.advanceTo(next)
+	for len(g.pendingEvents) > 0 && g.pendingEvents[0].at <= g.now {
+		f := g.pendingEvents[0]
+		g.pendingEvents = g.pendingEvents[1:]
+		if f.kind == serviceLatencyChanges {
+			g.updateServiceWait()
+		} else {
+			g.applyEvent(&f)
+		}
+	}
+	for c := &g.timeline; len(c.readOutages) > 0 && c.readOutages[0].from <= g.now; c.readOutages = c.readOutages[1:] {
+		g.blockPartition(&c.readOutages[0])
+	}
+	g.triggerProbingRebalance()
+	for g.autoscaler.nextEvaluation() <= g.now {
+		g.evaluateAutoscaler()
+	}
+}
+
+// A readOutage is a period in which a group cannot consume a partition because of a broker problem.
+type readOutage struct {
+	from         sim.Time
+	partition    int32    // index into the group's partitions
+	hiddenUntil  sim.Time // new records are not visible before this time
+	isForwarded  bool     // the records are forwarded, so their age counts from their arrival
+	expiredUntil sim.Time // records offered before this time expire in their producers
+	priorBacklog float64  // records that were unread when the outage began
+	resumes      []readResume
+	resumeOffset int  // index into resumes for the first member
+	failsOwner   bool // blocks all partitions of this partition's owner
+}
+
+// A readResume is the time at which a consumer can read again after an outage.
+type readResume struct {
+	at           sim.Time
+	lagVisibleAt sim.Time // when waiting records start to count as lag; 0 means readOutage.hiddenUntil
+}

@@ -1,0 +1,46 @@
+package flow
+
+import (
+	"math"
+	"testing"
+	"time"
+)
+
+// TestBacklogMatchesClosedFormSolution sends 6,000 records/s for ten minutes, and then 1,200, to
+// four members that together can process 4,000. All members lag identically.
+func TestBacklogMatchesClosedFormSolution(t *testing.T) {
+	t.Parallel()
+	const burst = "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 10 min, rate: 6000/s}, {at: 20 min, rate: 1200/s}]}"
+	g := parseAndSimulateGroup(t, oneHourScenario, "producers.p.rate", burst)
+	throughput := 4 * g.maxThroughput(&consumer{slowdown: 1})
+	burstSeconds := 10 * time.Minute.Seconds()
+	peakLag := (6000 - throughput) * burstSeconds
+	drain, _ := g.metrics.peak.DrainTime()
+	records := float64(g.metrics.delivery[0].Count())
+	for _, l := range g.metrics.baselineLoad.buckets {
+		records += l.records
+	}
+	for _, x := range []struct {
+		what                 string
+		got, want, tolerance float64
+	}{
+		// The backlog grows by 2,000 records/s, and the step in which the burst ends may last 5 s.
+		{"records behind", float64(g.metrics.lagRecords.Max()), peakLag, 2000 * 5},
+		// The last record of the burst waits for all earlier ones. After it, the lag age falls by
+		// 2.3 s per second, and one step is a fortieth of the wait.
+		{"longest wait", time.Duration(g.metrics.lagTime.Max()).Seconds(), peakLag / throughput, 2.3 * peakLag / throughput / 40},
+		// A backlog counts as drained when a tenth of it remains.
+		{"drain", drain.Seconds(), 0.9 * peakLag / (throughput - 1200), 15},
+		{"records delivered", records, 1200*3000 + 6000*burstSeconds, 1000},
+	} {
+		if math.Abs(x.got-x.want) > x.tolerance {
+			t.Errorf("%s: %.6g, want %.6g ± %.3g", x.what, x.got, x.want, x.tolerance)
+		}
+	}
+	first := &g.members[0]
+	for i := range g.members {
+		if m := &g.members[i]; m.pollEnd != first.pollEnd {
+			t.Errorf("member %d ended its last poll at %v, member 0 at %v", i, m.pollEnd, first.pollEnd)
+		}
+	}
+}

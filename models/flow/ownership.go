@@ -1,0 +1,288 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// applyOwnershipChanges applies the partition assignments and revocations that the group protocol
+// has produced since the last call.
+func (g *consumerGroup) applyOwnershipChanges() {
+	for k := range g.membership.OwnershipChanges {
+		v := &g.membership.OwnershipChanges[k]
+		x := &g.partitions[v.Partition]
+		if v.Assigned && x.owner != noOwner && g.membership.Members[x.owner].Paused { // a paused owner does not notice that it has lost the partition
+			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.owner, Commit: sim.Never})
+		}
+		switch {
+		case v.Assigned && x.owner == noOwner:
+			x.owner = v.Member
+			// The new owner fetches the committed offset and then records, which takes two round
+			// trips.
+			g.delayUntilRestored(v.Partition, v.Member, v.At.Add(4*g.oneWayDelay))
+		case !v.Assigned && x.owner == v.Member:
+			g.revokePartition(v)
+		}
+	}
+	g.membership.OwnershipChanges = g.membership.OwnershipChanges[:0]
+}
+
+// revokePartition takes a partition from its owner. Records that were processed but not committed
+// will be delivered again.
+func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
+	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	if x.blockedSince == sim.Never { // the partition was being consumed until now
+		g.hasDiverged = true
+		share := g.partitionShare(v.Partition, m)
+		done, since := g.processedSinceCommit(m, v)
+		if again := done * share; again > epsilon {
+			x.backlog = append(x.backlog, recordRange{count: again, from: since, to: v.At, partition: v.Partition, redelivered: true})
+		}
+		m.uncommitted = done * (1 - share)
+		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
+		x.backlog = m.buffer.removePartition(v.Partition, share, x.backlog)
+		x.backlog = m.queue.removePartition(v.Partition, share, x.backlog)
+		g.adjustWeights(v.Partition, v.Member, -1)
+		x.blockedSince = g.now
+		g.blockedPartitions = append(g.blockedPartitions, v.Partition)
+	}
+	x.owner, x.unownedSince = noOwner, min(x.unownedSince, v.At)
+}
+
+// returnInFlightRecords appends to left the records of a revoked partition that are in the owner's
+// current poll and must be read again. A live Java member gives up partitions only between polls,
+// so it has no such records (ConsumerCoordinator.onJoinPrepare, called from poll). A franz-go
+// member, or one that was paused, continues to process them. A crashed member never processes the
+// rest of its poll.
+func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *consumer, share float64, left []recordRange) []recordRange {
+	alive := g.membership.Members[v.Member].Up
+	done := 1.0
+	if !alive && m.pollEnd > m.pollStart {
+		done = min(1, v.At.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds())
+	}
+	committed := g.spec.Commit == scenario.CommitBeforeProcessing || alive && v.Commit != sim.Never && g.spec.Client == scenario.Java
+	committed = committed && (g.state == nil || alive && g.spec.HasWarmups())
+	for i := range m.pollRanges {
+		l := &m.pollRanges[i]
+		part := *l
+		switch l.partition {
+		case allPartitions:
+			part.count *= share
+		case v.Partition:
+		default:
+			continue
+		}
+		l.count -= part.count
+		part.partition = v.Partition
+		if committed {
+			part.count *= 1 - done
+			if !alive {
+				g.attributeRange(&part, m, anyTopic, countAsSkipped)
+			}
+			continue
+		}
+		if redelivered := part; done > 0 {
+			redelivered.count *= done
+			redelivered.redelivered = true
+			left = append(left, redelivered)
+		}
+		if part.count *= 1 - done; part.count > 0 {
+			left = append(left, part)
+		}
+	}
+	return left
+}
+
+// partitionShare returns the fraction of a member's records that come from partition p.
+func (g *consumerGroup) partitionShare(p int32, m *consumer) float64 {
+	x := &g.partitions[p]
+	part, total := 0.0, 0.0
+	for k := range g.streams {
+		s := &g.streams[k]
+		rate := max(s.rate(g.now), epsilon) // keeps the shares defined after the load has ended
+		total += m.weights[k] * rate
+		if s.topic == x.topic {
+			part += s.partitionShare(x.number) * rate
+		}
+	}
+	if total == 0 {
+		return 0
+	}
+	return min(part/total, 1)
+}
+
+// processedSinceCommit returns how many records a member that gives up a partition has processed
+// since its last commit, excluding the current poll, and the time of that commit. A cooperative
+// Java member commits before it rejoins and keeps processing until it receives its new assignment.
+// Commits are rejected in the meantime.
+func (g *consumerGroup) processedSinceCommit(m *consumer, v *rebalance.OwnershipChange) (done float64, since sim.Time) {
+	since = m.lastCommit(g, v.At)
+	switch {
+	case v.Commit != sim.Never && g.spec.HasWarmups(): // Kafka Streams commits a task when it revokes it
+		return 0, v.At
+	case g.state != nil && m.isLagging: // with state, only checkpoints count as commits
+		return m.uncommitted, since
+	case g.state != nil:
+	case v.Commit != sim.Never && m.isLagging:
+		if m.rebalanceCommit != v.Commit {
+			m.rebalanceCommit, m.uncommitted = v.Commit, v.At.Sub(v.Commit).Seconds()/g.secondsPerRecord(m)
+		}
+		return m.uncommitted, v.Commit
+	case v.Commit != sim.Never:
+		return g.arrivalsBetween(m, v.Commit, v.At), v.Commit
+	case g.spec.Commit != scenario.CommitAfterProcessing:
+		return 0, since // each poll is committed separately
+	case m.isLagging:
+		return m.uncommitted, since
+	}
+	return g.arrivalsBetween(m, since, v.At), since
+}
+
+// lastCommit returns the time of the member's latest periodic commit, assuming that the member
+// keeps up.
+func (m *consumer) lastCommit(g *consumerGroup, at sim.Time) sim.Time {
+	interval := g.commitInterval()
+	elapsed := at.Sub(m.commitPhase) % interval
+	if elapsed < 0 {
+		elapsed += interval
+	}
+	return at.Add(-elapsed)
+}
+
+// blockPartition applies a read outage to a partition. Each consumer discovers the new leader
+// independently, so members resume at different times, but all partitions of one member resume
+// together.
+func (g *consumerGroup) blockPartition(t *readOutage) {
+	x := &g.partitions[t.partition]
+	if t.failsOwner && x.owner != noOwner {
+		for p := range g.partitions {
+			if g.partitions[p].owner == x.owner {
+				g.blockPartition(&readOutage{partition: int32(p), resumes: t.resumes})
+			}
+		}
+		return
+	}
+	hidden := t.hiddenUntil
+	if t.isForwarded {
+		x.earliestArrival = max(x.hiddenUntil, hidden)
+	}
+	if x.owner != noOwner && len(t.resumes) > 0 {
+		back := t.resumes[(int(x.owner)+t.resumeOffset)%len(t.resumes)]
+		if x.readyAt = max(x.readyAt, back.at); back.lagVisibleAt > 0 {
+			hidden = back.lagVisibleAt
+		}
+	}
+	x.hiddenUntil = max(x.hiddenUntil, hidden)
+	if x.blockedSince == sim.Never {
+		g.adjustWeights(t.partition, x.owner, -1)
+		x.blockedSince = g.now
+		g.blockedPartitions = append(g.blockedPartitions, t.partition)
+	}
+	if t.priorBacklog > 0 {
+		x.backlog = append(x.backlog, recordRange{count: t.priorBacklog, from: g.now, to: g.now, partition: t.partition})
+		x.normalInFlight += t.priorBacklog
+	}
+	if t.expiredUntil > x.blockedSince {
+		if n := g.arrivedWhileBlocked(t.partition, g.now); n > epsilon {
+			x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
+		}
+		g.recordExpired(x, span{max(x.blockedSince, g.now), max(t.expiredUntil, g.now)})
+		x.blockedSince = t.expiredUntil
+	}
+}
+
+// unblockPartitions resumes the blocked partitions that have become readable. Their owners receive
+// the accumulated backlog at once.
+func (g *consumerGroup) unblockPartitions() {
+	before := len(g.blockedPartitions)
+	defer func() {
+		if g.justUnblocked = len(g.blockedPartitions) < before; g.justUnblocked {
+			g.metrics.recordUnblocked(g)
+		}
+	}()
+	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
+		x := &g.partitions[p]
+		if !g.isReadableAt(p, g.now) {
+			return false
+		}
+		if x.resetsToLatest { // the offset is reset to the end of the log
+			for k := range x.backlog {
+				g.attributeRange(&x.backlog[k], nil, x.topic, countAsSkipped)
+			}
+			g.attributeRange(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, x.topic, countAsSkipped)
+			x.resetsToLatest, x.backlog, x.blockedSince = false, x.backlog[:0], g.now
+		}
+		g.markLagging(x.owner)
+		g.hasDiverged = true
+		m := &g.members[x.owner]
+		for _, l := range x.backlog {
+			m.queue.add(l)
+		}
+		arrived := g.arrivedWhileBlocked(p, g.now)
+		if len(x.backlog) == 0 && arrived <= epsilon {
+			g.metrics.recordResume(x, g.now)
+		}
+		x.backlog, x.normalInFlight = x.backlog[:0], 0
+		m.queue.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestArrival), to: g.now, partition: p})
+		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
+		g.adjustWeights(p, x.owner, 1)
+		return true
+	})
+}
+
+// isReadableAt reports whether a blocked partition has an owner that can read it at the given time.
+func (g *consumerGroup) isReadableAt(p int32, now sim.Time) bool {
+	x := &g.partitions[p]
+	return x.owner != noOwner && max(x.readyAt, x.hiddenUntil) <= now
+}
+
+// arrivedWhileBlocked returns how many records have arrived in a partition since it became blocked.
+func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
+	x := &g.partitions[p]
+	if now <= x.blockedSince { // all records offered so far will expire
+		return 0
+	}
+	if x.blockedSince != g.missedSpan.from || now != g.missedSpan.to { // cached, because many partitions are blocked at the same time
+		g.missedSpan = span{x.blockedSince, now}
+		for k := range g.streams {
+			g.missedRecords[k] = g.streams[k].records(x.blockedSince, now)
+		}
+	}
+	sum := 0.0
+	for k := range g.streams {
+		if s := &g.streams[k]; s.topic == x.topic {
+			sum += s.partitionShare(x.number) * g.missedRecords[k]
+		}
+	}
+	return sum
+}
+
+// blockedBacklog returns how many records a blocked partition holds for its next consumer.
+func (g *consumerGroup) blockedBacklog(p int32, now sim.Time) float64 {
+	sum := g.arrivedWhileBlocked(p, now)
+	for _, l := range g.partitions[p].backlog {
+		sum += l.count
+	}
+	return sum
+}
+
+// totalLag returns the number of records that the group has not processed, and how many of them are
+// visible as lag. Records that a waiting consumer receives as soon as they become readable are not
+// visible as lag.
+func (g *consumerGroup) totalLag(now sim.Time) (all, visible float64) {
+	for _, i := range g.laggingMembers {
+		all += g.members[i].unprocessedRecords()
+	}
+	visible = all
+	for _, p := range g.blockedPartitions {
+		n := max(0, g.blockedBacklog(p, now)-g.partitions[p].normalInFlight)
+		if all += n; g.partitions[p].hiddenUntil > now || g.isReadableAt(p, now) {
+			n -= g.arrivedWhileBlocked(p, now)
+		}
+		visible += n
+	}
+	return all, visible
+}

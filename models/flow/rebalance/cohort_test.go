@@ -1,0 +1,126 @@
+package rebalance
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// TestCohortMatchesIndividualSimulation applies the same random events to two groups, one with a
+// cohort and one with every member simulated individually, and compares their ownership changes.
+func TestCohortMatchesIndividualSimulation(t *testing.T) {
+	differ, total := 0, 0
+	for _, kind := range clientVariants() {
+		if strings.Contains(kind, "protocol: consumer") {
+			continue // cohorts are not used with the consumer protocol
+		}
+		for seed := range uint64(12) {
+			t.Run(fmt.Sprintf("%s/%d", kind, seed), func(t *testing.T) {
+				withCohort, individual := runRandomEvents(t, kind, seed)
+				if len(individual) < 50 || len(individual) != len(withCohort) {
+					t.Fatalf("partitions changed hands %d times with one member for all, %d times with each by itself", len(withCohort), len(individual))
+				}
+				for i, want := range individual {
+					got := withCohort[i]
+					late := got.At.Sub(want.At).Abs()
+					if late > 20*time.Millisecond {
+						differ++
+					}
+					total++
+					// The two groups may have been suspended at different heartbeats, so times can
+					// differ by one heartbeat interval.
+					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.Assigned != want.Assigned || (got.Commit == sim.Never) != (want.Commit == sim.Never) || want.Commit != sim.Never && want.At.Sub(want.Commit) != got.At.Sub(got.Commit) {
+						t.Fatalf("change %d of %d is\n%+v with one member for all, and\n%+v with each by itself", i, len(individual), got, want)
+					}
+				}
+			})
+		}
+	}
+	if differ > total/50 {
+		t.Errorf("%d of %d changes come at other times with one member for all", differ, total)
+	}
+}
+
+// runRandomEvents returns the ownership changes caused by a random sequence of events, sorted by
+// partition, with a cohort and with every member simulated individually.
+func runRandomEvents(t *testing.T, kind string, seed uint64) (withCohort, individual []OwnershipChange) {
+	t.Helper()
+	random := rng.New(seed, "crowd", "test")
+	variants := [2]*Group{}
+	for k := range variants {
+		c := newTestGroup(t, 13, 30, kind)
+		c.startAll(len(c.Members))
+		c.Run(sim.Time(time.Minute))
+		c.OwnershipChanges = c.OwnershipChanges[:0]
+		variants[k] = c
+	}
+	now := sim.Time(time.Minute)
+	for range 40 {
+		for variants[0].suspended != variants[1].suspended { // one group is still waiting for a heartbeat
+			now = now.Add(time.Second)
+			variants[0].Run(now)
+			variants[1].Run(now)
+		}
+		phase, i, action, poll := random.UniformDuration(0, 3*time.Second), int32(random.IntN(13)), random.IntN(5), random.UniformDuration(0, time.Second)
+		for _, c := range variants {
+			c.Wake(phase)
+		}
+		for i := range variants[1].Members {
+			variants[1].detachFromCohort(int32(i))
+		}
+		// Skip group leaders: the two groups may have different leaders, and a fault on the leader
+		// affects the whole group.
+		if action != 4 && slices.ContainsFunc(variants[:], func(c *Group) bool { return c.coordinator.Leader().Member == groups.MemberID(i) }) {
+			continue
+		}
+		now = now.Add(random.UniformDuration(0, 40*time.Second))
+		for _, c := range variants {
+			switch action {
+			case 0:
+				c.Crash(i, time.Hour)
+			case 1:
+				c.Leave(i, poll)
+			case 2:
+				c.Pause(i, time.Hour)
+			case 3:
+				c.Resume(i, poll)
+			case 4:
+				for i := range c.Members {
+					c.Start(int32(i))
+				}
+			}
+			c.Run(now)
+		}
+	}
+	for _, c := range variants {
+		slices.SortStableFunc(c.OwnershipChanges, func(a, b OwnershipChange) int { return cmp.Compare(a.Partition, b.Partition) })
+	}
+	return variants[0].OwnershipChanges, variants[1].OwnershipChanges
+}
+
+// TestPromotedRepresentativeKeepsPolling checks that a member that takes over the cohort from a
+// representative in its last long poll stays in the group.
+func TestPromotedRepresentativeKeepsPolling(t *testing.T) {
+	c := newTestGroup(t, 13, 30, "java, protocol: cooperative")
+	c.startAll(13)
+	now := sim.Time(time.Minute)
+	c.Run(now)
+	for _, work := range []time.Duration{2 * time.Second, 0} {
+		for i := range int32(13) {
+			c.SetPollTime(i, work)
+		}
+	}
+	c.Wake(time.Second)
+	c.Crash(0, time.Hour)
+	c.Run(now.Add(20 * time.Minute)) // longer than max.poll.interval.ms
+	if c.Size() != 12 || c.coordinator.RebalanceCount() != 2 {
+		t.Errorf("one of 13 members died, and the group has %d after %d rebalances", c.Size(), c.coordinator.RebalanceCount())
+	}
+}

@@ -1,0 +1,34 @@
+package flow
+
+import (
+	"context"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// SampledIncident identifies the sample from which a replication took the impact of an incident.
+// impact.Sampler.Replay can simulate it again in the batch model.
+type SampledIncident struct {
+	Incident impact.Incident
+	Draw     int
+}
+
+// FirstIncident returns the first incident that Run samples for replication number (from 0), or nil
+// if no broker fails.
+func (r *Runner) FirstIncident(ctx context.Context, number int) (*SampledIncident, error) {
+	return r.firstIncident(ctx, number, 0)
+}
+
+// FirstSummaryIncident returns the first incident that Summarize samples for replication number, or
+// nil if no broker fails.
+func (r *Runner) FirstSummaryIncident(ctx context.Context, number int) (*SampledIncident, error) {
+	return r.firstIncident(ctx, number, 1+number)
+}
+
+func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {
+	d := r.model.plan.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.plan.spec.Seed, uint64(number)))
+	d.forcedSample = forcedSample
+	err := d.simulateBrokerFaults()
+	return d.firstIncident, err
+}

@@ -1,0 +1,38 @@
+package flow
+
+import "github.com/kafkasim/kafkasim/scenarios/scenario"
+
+// FindUnsupported returns a description and the line number of the first fault that the flow model
+// cannot simulate. The description is empty if all faults are supported.
+func FindUnsupported(spec *scenario.Spec) (what string, line int) {
+	for i := range spec.Faults {
+		f := &spec.Faults[i]
+		if begins, _ := memberEventsOf(f.Kind); begins == 0 && !isBrokerFault(f.Kind) && f.Move == nil && f.Kind.Traits().Scope != scenario.AffectsServices && f.Kind != scenario.Evacuation && f.Kind != scenario.NodeLoss {
+			what = "the fault " + f.Kind.String()
+		}
+		if isBrokerFault(f.Kind) && targetsController(f) { // the flow model loses controllers only with their rack
+			what = "a controller as the target of " + f.Kind.String()
+		}
+		if what != "" {
+			return what, f.Line
+		}
+	}
+	return "", 0
+}
+
+// targetsController reports whether a fault, or any failure of its random process, targets a
+// controller.
+func targetsController(f *scenario.Fault) bool {
+	targets := []scenario.Target{f.Target}
+	if f.Process != nil {
+		for _, failure := range f.Process.Failures {
+			targets = append(targets, failure.Target)
+		}
+	}
+	for _, t := range targets {
+		if t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,107 @@
+package flow
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A machineUsage accumulates the resource usage of one broker's machine.
+type machineUsage struct {
+	hardware    *scenario.Hardware
+	credit      burstCredit
+	seconds     float64
+	busySeconds [4]float64 // indexed by resource
+	peak        [4]float64 // highest utilization, by resource
+	overloaded  [4]bool    // by resource: demand has exceeded capacity
+}
+
+// addTraffic adds the given seconds of traffic and returns the utilization of each resource during
+// that time.
+func (m *machineUsage) addTraffic(t *traffic, seconds float64) [4]float64 {
+	use := m.credit.spend(t, m.hardware, seconds)
+	m.seconds += seconds
+	for r, share := range use {
+		m.busySeconds[r] += share * seconds
+		m.peak[r] = max(m.peak[r], share)
+	}
+	return use
+}
+
+// fillUtilization records the busiest resource of each broker and the busiest broker for each
+// resource.
+func fillUtilization(s *tally.Counts, machines []machineUsage) {
+	if machines[0].seconds == 0 { // the whole load fell within the warm-up
+		return
+	}
+	s.Resources = make([]tally.Resource, len(machines[0].busySeconds))
+	raise := func(x *tally.Utilization, v float64) {
+		*x = tally.Utilization{Value: max(x.Value, min(v, 1)), Known: true}
+	}
+	for b := range machines {
+		m := &machines[b]
+		for r := range m.busySeconds {
+			resource := &s.Resources[r]
+			resource.Name = host.Resource(r).String()
+			for _, x := range []*tally.Utilization{&resource.MeanUtilization, &s.Brokers[b].MeanUtilization, &s.MeanUtilization} {
+				raise(x, m.busySeconds[r]/m.seconds)
+			}
+			for _, x := range []*tally.Utilization{&resource.PeakUtilization, &s.Brokers[b].PeakUtilization, &s.PeakUtilization} {
+				raise(x, m.peak[r])
+			}
+		}
+	}
+	// The label resource=network is that of the busier direction, as in the batch model.
+	in, out := &s.Resources[host.NetworkIn], &s.Resources[host.NetworkOut]
+	network := tally.Resource{Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization}
+	raise(&network.MeanUtilization, out.MeanUtilization.Value)
+	raise(&network.PeakUtilization, out.PeakUtilization.Value)
+	s.Resources = append(s.Resources, network)
+}
+
+// overloadStats counts, for each resource, the brokers whose demand exceeds their capacity once any
+// burst credit is used up.
+type overloadStats [4]struct {
+	brokers        int
+	firstAt        sim.Time
+	hadBurstCredit bool
+}
+
+// record counts the resources of a machine that are overloaded for the first time.
+func (o *overloadStats) record(at sim.Time, m *machineUsage, use *[4]float64) {
+	for r, share := range use {
+		if share <= 1 || m.overloaded[r] {
+			continue
+		}
+		m.overloaded[r] = true
+		if x := &o[r]; x.brokers == 0 || at < x.firstAt {
+			x.firstAt = at
+		}
+		o[r].brokers++
+		o[r].hadBurstCredit = o[r].hadBurstCredit || m.credit.canBurst(host.Resource(r))
+	}
+}
+
+// warnings returns one warning per overloaded resource. Times are rounded to half an hour so that
+// all replications produce the same text.
+func (o *overloadStats) warnings() []string {
+	var messages []string
+	for r := range o {
+		x := &o[r]
+		if x.brokers == 0 {
+			continue
+		}
+		text := result.OverloadWarning(x.brokers, host.Resource(r).String()) + fmt.Sprintf(", first about %g h into the run", math.Round(2*time.Duration(x.firstAt).Hours())/2)
+		if x.hadBurstCredit {
+			text += ", when their burst credit has ended"
+		}
+		messages = append(messages, text+": what has to wait for that a day does not count")
+	}
+	return messages
+}

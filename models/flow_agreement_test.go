@@ -1,0 +1,283 @@
+package models
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"gonum.org/v1/gonum/stat"
+	"gonum.org/v1/gonum/stat/distuv"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+//nolint:gochecknoglobals // flags are registered before tests run
+var accuracyRunsFlag = flag.Int("day.runs", 0, "runs of each plane in TestFlowModelAccuracy; 0: 8 or 20, and 60 in make long")
+
+// accuracyRuns returns how many runs of each model TestFlowModelAccuracy compares. Scenarios that
+// must detect a deliberate bug, here or in internal/mutation, need 20. For the others, 8 are enough
+// to show gross errors.
+func accuracyRuns(name string) int {
+	switch name {
+	case "all-brokers-die", "broker-stays-away", "brokers-die-franz-go", "java-member-frozen", "leader-dies", "member-frozen",
+		"member-pauses", "only-leader-frozen", "two-racks-die":
+		return cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 20, 60))
+	}
+	return cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 8, 60))
+}
+
+// A metricTolerance names a metric on which the flow model must agree with the batch model, within
+// a relative tolerance. Duplicates and peak backlogs depend on the exact times of polls and
+// commits, which the flow model does not simulate.
+type metricTolerance struct {
+	name      string
+	tolerance float64
+}
+
+func comparedMetrics() []metricTolerance {
+	return []metricTolerance{
+		{"records.lost.acked", 0.1},
+		{"records.lost.buffer", 0.1},
+		{"produce.stall", 0.1},
+		{"leader.failover", 0.1},
+		{"leaderless.time", 0.1},
+		{"under_replicated.time", 0.1},
+		{"lag.time", 0.1},
+		{"consumers.time", 0.1},
+		{"lag.records", 0.2},
+		{"lag.drain", 0.2},
+		{"records.duplicated.consumed", 0.2},
+	}
+}
+
+// TestFlowModelAccuracy runs clusters of 3 to 24 brokers in the batch and flow models. It fails if
+// the 99.9 % interval of the difference of means, or of 90th percentiles, lies entirely outside a
+// metric's tolerance.
+func TestFlowModelAccuracy(t *testing.T) {
+	effort.SkipIfShort(t)
+	var found []modelDifference
+	for _, file := range accuracyScenarioFiles(t) {
+		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
+		t.Run(name, func(t *testing.T) {
+			batchResult, flowResult := runBatchAndFlow(t, file, accuracyRuns(name), nil)
+			if name == "leader-dies" {
+				checkDetectsWrongSessionTimeout(t, file, batchResult)
+			}
+			caughtUp := consumersKeepUp(batchResult) && consumersKeepUp(flowResult)
+			if caughtUp {
+				compareSteadyLag(t, batchResult, flowResult)
+			}
+			for _, m := range comparedMetrics() {
+				if caughtUp && strings.HasPrefix(m.name, "lag.") || m.name == "lag.drain" && drainsWithinTwoPolls(batchResult) {
+					continue
+				}
+				if name == "follower-holds-up-all" && m.name == "lag.time" {
+					// The producer of this scenario has no keys and avoids stalled partitions. The
+					// flow model must report this as an approximation. The same cluster with keys
+					// is within the usual tolerance.
+					if !slices.ContainsFunc(flowResult.Approximations, func(a result.Approximation) bool {
+						return a.Bias == result.TooHigh && slices.Contains(a.Metrics, m.name)
+					}) {
+						t.Errorf("%s is not reported as an approximation", m.name)
+					}
+					m.tolerance *= 2
+				}
+				v := compareMeans(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name), m.tolerance)
+				tails := compareTails(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name))
+				t.Logf("%-28s %s; 9 of 10 runs: %s", m.name, v.summary, tails.summary)
+				found = append(found, modelDifference{m.name, name, v.relativeError, v.uncertainty})
+				if v.exceedsTolerance {
+					t.Errorf("%s: %s; %.0f %% is allowed", m.name, v.summary, 100*m.tolerance)
+				}
+				if tails.exceedsTolerance {
+					t.Errorf("%s, 90th percentile: %s; %.0f %% is allowed", m.name, tails.summary, 100*tailTolerance)
+				}
+			}
+		})
+	}
+	writeDifferenceTable(t, found)
+}
+
+// consumersKeepUp reports whether the peak lag averages less than a second, in which case it
+// depends on just a poll or two.
+func consumersKeepUp(set *result.Set) bool { return stat.Mean(valuesPerRun(set, "lag.time"), nil) < 1 }
+
+// drainsWithinTwoPolls reports whether consumers catch up within two polls, which is less than the
+// flow model resolves.
+func drainsWithinTwoPolls(set *result.Set) bool {
+	return stat.Mean(valuesPerRun(set, "lag.drain"), nil) < 2*maxPollSeconds
+}
+
+// maxPollSeconds is the longest time spent processing one poll. The consumer's position advances
+// only at its end.
+const maxPollSeconds = 0.25
+
+// compareSteadyLag compares the lag of consumers that keep up, using an absolute tolerance in
+// seconds instead of a relative one.
+func compareSteadyLag(t *testing.T, batchResult, flowResult *result.Set) {
+	t.Helper()
+	a, b := valuesPerRun(batchResult, "lag.time"), valuesPerRun(flowResult, "lag.time")
+	v := compareMeans(a, b, maxPollSeconds/stat.Mean(a, nil))
+	t.Logf("%-28s %s", "lag.time", v.summary)
+	if v.exceedsTolerance {
+		t.Errorf("lag.time: %s; %g s are allowed", v.summary, maxPollSeconds)
+	}
+}
+
+// checkDetectsWrongSessionTimeout runs the flow model with a broker session timeout that is 25 %
+// too long, and checks that the comparison detects the difference.
+func checkDetectsWrongSessionTimeout(t *testing.T, file string, batchResult *result.Set) {
+	t.Helper()
+	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}} // the default is 9 s
+	flowResult := runFileWithModel(t, "flow", file, batchResult.Replications, 2002, wrong)
+	if v := compareMeans(valuesPerRun(batchResult, "leader.failover"), valuesPerRun(flowResult, "leader.failover"), 0.1); !v.exceedsTolerance {
+		t.Errorf("leader.failover with a wrong price: %s; that was to be found", v.summary)
+	}
+}
+
+func accuracyScenarioFiles(t *testing.T) []string {
+	t.Helper()
+	files, err := filepath.Glob("testdata/day/*.yaml")
+	if err != nil || len(files) != 19 {
+		t.Fatalf("%d scenarios, %v", len(files), err)
+	}
+	return files
+}
+
+// runBatchAndFlow runs a scenario file in the batch model, and in the flow model with overrides and
+// a different seed.
+func runBatchAndFlow(t *testing.T, file string, runs int, overrides []scenario.Override) (batchResult, flowResult *result.Set) {
+	t.Helper()
+	return runBatchAndModel(t, file, runs, overrides, "flow")
+}
+
+// runBatchAndModel runs a scenario file in the batch model, and in the given model with overrides
+// and a different seed.
+func runBatchAndModel(t *testing.T, file string, runs int, overrides []scenario.Override, model string) (batchResult, other *result.Set) {
+	t.Helper()
+	return runFileWithModel(t, "batch", file, runs, 1001, nil), runFileWithModel(t, model, file, runs, 2002, overrides)
+}
+
+func runFileWithModel(t *testing.T, model, file string, runs int, seed uint64, overrides []scenario.Override) *result.Set {
+	t.Helper()
+	source, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	overrides = append(overrides, scenario.Override{Path: "replications", Value: fmt.Sprint(runs)}, scenario.Override{Path: "seed", Value: fmt.Sprint(seed)})
+	spec, problems := scenarios.Parse(file, source, overrides)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	set, err := Simulate(context.Background(), spec, Options{Plane: model, Workers: runtime.GOMAXPROCS(0), IncidentSamples: max(1, runs/2)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+// valuesPerRun returns the value of a metric in each run. For a distribution it returns the
+// maximum, except for leader.failover, where it returns the mean.
+func valuesPerRun(set *result.Set, name string) []float64 {
+	m, found := set.Metric(name)
+	if !found {
+		return nil
+	}
+	column := "value"
+	if m.Kind == result.Distribution {
+		column = "max"
+		if name == "leader.failover" {
+			column = "mean"
+		}
+	}
+	return result.DropNaN(m.Column(column))
+}
+
+// A sampleComparison is the result of testing whether two samples differ by more than a tolerance.
+type sampleComparison struct {
+	exceedsTolerance           bool
+	summary                    string
+	relativeError, uncertainty float64 // the difference and its interval's half-width, relative to the batch model
+}
+
+// compareMeans uses Welch's 99.9 % interval for the difference of means. With about a hundred
+// comparisons, at most one test run in ten fails by chance, and only if the true difference is at
+// the tolerance.
+func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) sampleComparison {
+	if len(batchResult) < 2 || len(flowResult) < 2 {
+		return sampleComparison{
+			exceedsTolerance: len(batchResult) > 10 != (len(flowResult) > 10), relativeError: math.NaN(), uncertainty: math.Inf(1),
+			summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)),
+		}
+	}
+	a, va := stat.MeanVariance(batchResult, nil)
+	b, vb := stat.MeanVariance(flowResult, nil)
+	ea, eb := va/float64(len(batchResult)), vb/float64(len(flowResult)/2) // the flow runs share half as many incident samples
+	halfWidth := 0.0
+	if ea+eb > 0 {
+		nu := (ea + eb) * (ea + eb) / (ea*ea/float64(len(batchResult)-1) + eb*eb/float64(max(1, len(flowResult)/2-1)))
+		halfWidth = distuv.StudentsT{Sigma: 1, Nu: nu}.Quantile(0.9995) * math.Sqrt(ea+eb)
+	}
+	return compareWithTolerance(a, b, halfWidth, relativeTolerance)
+}
+
+// compareTails is like compareMeans but compares 90th percentiles, which describe a bad run. The
+// interval contains 99.9 % of the bootstrapped differences (the percentile interval of Efron and
+// Tibshirani, An Introduction to the Bootstrap, 1993, 13.3). A normal interval would not fit,
+// because the worst tenth of the runs often forms a separate mode.
+func compareTails(batchResult, flowResult []float64) sampleComparison {
+	if len(batchResult) < minRunsForTails || len(flowResult) < minRunsForTails {
+		return sampleComparison{summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)), relativeError: math.NaN(), uncertainty: math.Inf(1)}
+	}
+	const tail, resamples = 0.9, 4000
+	draws := rng.New(1, "tails", "bootstrap")
+	resample := func(values []float64, sample []float64) float64 {
+		for k := range sample {
+			sample[k] = values[draws.IntN(len(values))]
+		}
+		return stats.Quantile(sample, tail)
+	}
+	a, b := stats.Quantile(batchResult, tail), stats.Quantile(flowResult, tail)
+	batchSample, flowSample := make([]float64, len(batchResult)), make([]float64, len(flowResult)/2) // the flow runs share half as many incident samples
+	differences := make([]float64, resamples)
+	for i := range differences {
+		differences[i] = resample(flowResult, flowSample) - resample(batchResult, batchSample)
+	}
+	low, high, allowed := stats.Quantile(differences, 0.0005), stats.Quantile(differences, 0.9995), tailTolerance*math.Abs(a)
+	return sampleComparison{
+		exceedsTolerance: low > allowed || high < -allowed,
+		summary:          fmt.Sprintf("truth %.4g, day %.4g (by %.3g to %.3g)", a, b, low, high),
+		relativeError:    (b - a) / a, uncertainty: (high - low) / 2 / math.Abs(a),
+	}
+}
+
+// tailTolerance is the relative tolerance for the 90th percentile of any metric. The flow model
+// derives that percentile from only three of its 30 incident samples.
+const tailTolerance = 0.2
+
+// minRunsForTails is the fewest runs from which a 90th percentile is estimated.
+const minRunsForTails = 20
+
+// compareWithTolerance compares the flow model's value b with the batch model's value a, given the
+// half-width of the confidence interval of their difference.
+func compareWithTolerance(a, b, halfWidth, relativeTolerance float64) sampleComparison {
+	difference, allowed := b-a, relativeTolerance*math.Abs(a)
+	return sampleComparison{
+		exceedsTolerance: difference-halfWidth > allowed || difference+halfWidth < -allowed,
+		summary:          fmt.Sprintf("truth %.4g, day %.4g (%+.0f %% ± %.0f %%)", a, b, 100*difference/a, 100*halfWidth/math.Abs(a)),
+		relativeError:    difference / a, uncertainty: halfWidth / math.Abs(a),
+	}
+}

@@ -1,0 +1,37 @@
+package models
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A Simulator is Simulate or a substitute for it.
+type Simulator func(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error)
+
+// SimulateOnMachines runs a scenario on each of several equally plausible hardware profiles, so
+// that the results include the uncertainty of a calibration. Each profile gets its own seed and an
+// equal share of the runs, rounded up.
+func SimulateOnMachines(ctx context.Context, simulate Simulator, machines []scenario.Hardware, spec *scenario.Spec, runs int, o Options) ([]*result.Set, error) {
+	runsPerMachine := (runs + len(machines) - 1) / len(machines)
+	progress := o.Progress
+	sets := make([]*result.Set, 0, len(machines))
+	for i := range machines {
+		variant := spec.WithHardware(&machines[i])
+		variant.SHA256 = spec.SHA256 // same scenario; only the hardware estimate differs
+		variant.Replications, variant.Seed = runsPerMachine, rng.DeriveSeed(spec.Seed, uint64(i))
+		variant.Precision = nil
+		if progress != nil {
+			o.Progress = func(done, _ int) { progress(i*runsPerMachine+done, runsPerMachine*len(machines)) }
+		}
+		set, err := simulate(ctx, variant, o)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", spec.Name, err)
+		}
+		sets = append(sets, set)
+	}
+	return sets, nil
+}

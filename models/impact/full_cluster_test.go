@@ -1,0 +1,144 @@
+package impact
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gonum.org/v1/gonum/stat"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// fullClusterScenario returns a scenario with nine brokers, in which broker 1 leads 4 partitions
+// and follows 8.
+func fullClusterScenario(client, keys, fault string, seed int) string {
+	placed := make([]string, 36)
+	for p := range placed {
+		first, turn := p%9, p/9
+		placed[p] = fmt.Sprintf("[%d, %d, %d]", first+1, (first+1+turn)%9+1, (first+5+turn)%9+1)
+	}
+	return fmt.Sprintf(`scenario: whole
+duration: 2 min
+seed: %d
+warmup: 5 s
+cluster: {brokers: 9, controllers: 3, racks: 3, hardware: i3en.2xlarge}
+topics: [{name: events, replication_factor: 3, assignment: [%s], config: {min.insync.replicas: 2}}]
+producers: [{name: w, topic: events, instances: 4, rate: 720/s, record_size: 1 KiB, keys: %s, client: %s, config: {acks: 1}}]
+consumers: [{group: r, topics: [events], members: 36, client: %s, processing: {time: 0 ms}}]
+faults: [{at: 8 s, target: broker 1, %s}]
+`, seed, strings.Join(placed, ", "), keys, client, client, fault)
+}
+
+// TestReducedScenarioMatchesFullCluster checks that broker faults sampled with four replica-holding
+// brokers match 10 runs of a full cluster with another seed. The means may differ by 5 % of the
+// reference plus four standard errors. One comparison in ten thousand would exceed that by chance,
+// and the seeds are fixed.
+func TestReducedScenarioMatchesFullCluster(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nine brokers are simulated batch by batch")
+	}
+	t.Parallel()
+	for _, c := range []struct{ client, keys, fault string }{
+		{"franz-go", "{count: 10000}", "kind: broker_crash, duration: 25 s"},
+		{"java", "{count: 10000}", "kind: broker_pause, duration: 15 s"},
+	} {
+		t.Run(c.client+" "+c.fault[6:18], func(t *testing.T) {
+			t.Parallel()
+			reference := fullClusterOutcomes(t, fullClusterScenario(c.client, c.keys, c.fault, 99), 10)
+			spec := mustParse(t, fullClusterScenario(c.client, c.keys, c.fault, 3))
+			sampler := NewSampler(spec, Options{Workers: 2})
+			incident := Incident{Topic: 0, Faults: spec.Faults, Brokers: 1, Rate: unit.Rate(20), Classes: []PlacementClass{leaderAffected, followerAffected}}
+			sampled := make([][]Outcome, 2)
+			for i := range sampler.SampleCount() {
+				outcomes, err := sampler.Outcomes(t.Context(), incident, i)
+				if err != nil {
+					t.Fatal(err)
+				}
+				for k := range sampled {
+					sampled[k] = append(sampled[k], outcomes[k])
+				}
+			}
+			for k, class := range []string{"leader hit", "follower hit"} {
+				checkMeansAgree(t, class+", no writes (s)", reference[k], sampled[k], func(o *Outcome) float64 { return (o.ProduceStall.To - o.ProduceStall.From).Seconds() })
+				checkMeansAgree(t, class+", no reads (s)", reference[k], sampled[k], meanConsumerWait)
+				checkMeansAgree(t, class+", no leader (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.Leaderless.Seconds() })
+				checkMeansAgree(t, class+", a copy less (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.UnderReplicated.Seconds() })
+				checkMeansAgree(t, class+", records lost", reference[k], sampled[k], func(o *Outcome) float64 { return o.LostAcked + o.UnreplicatedTail.Mean() })
+			}
+		})
+	}
+}
+
+// fullClusterOutcomes returns, per run, the outcomes of the partitions that broker 1 leads and of
+// those that it follows.
+func fullClusterOutcomes(t *testing.T, text string, runs int) [2][]Outcome {
+	t.Helper()
+	spec := mustParse(t, text)
+	model, err := batch.New(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var outcomes [2][]Outcome
+	identity := &timeline{warmup: incidentWarmup, instants: []time.Duration{0}, offsets: make([]time.Duration, 3)}
+	runner := model.NewRunner()
+	for i := range runs {
+		view, err := runner.MeasureImpact(t.Context(), i)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var classes [2][]batch.PartitionImpact
+		for p := range view.Partitions {
+			if at := slices.Index(spec.Topics[0].Assignment[p], 1); at >= 0 {
+				classes[min(at, 1)] = append(classes[min(at, 1)], view.Partitions[p])
+			}
+		}
+		for k := range classes {
+			outcomes[k] = append(outcomes[k], mergePartitions(classes[k], identity, 0))
+		}
+	}
+	return outcomes
+}
+
+// meanConsumerWait returns the mean record wait, in seconds, over the consumers of the first group.
+func meanConsumerWait(o *Outcome) float64 {
+	sum := 0.0
+	for _, r := range o.Groups[0].RecordWaits {
+		sum += (r.To - r.From).Seconds() / float64(len(o.Groups[0].RecordWaits))
+	}
+	return sum
+}
+
+func checkMeansAgree(t *testing.T, what string, reference, sampled []Outcome, measure func(*Outcome) float64) {
+	t.Helper()
+	sample := func(outcomes []Outcome) (mean, standardError float64) {
+		values := make([]float64, len(outcomes))
+		for i := range outcomes {
+			values[i] = measure(&outcomes[i])
+		}
+		mean, variance := stat.MeanVariance(values, nil)
+		return mean, math.Sqrt(variance / float64(len(values)))
+	}
+	want, wantError := sample(reference)
+	got, gotError := sample(sampled)
+	if allowed := 0.05*want + 4*math.Hypot(wantError, gotError) + 0.01; math.Abs(got-want) > allowed {
+		t.Errorf("%s: %.3g in a slice, %.3g in a whole cluster; %.2g is allowed", what, got, want, allowed)
+	} else {
+		t.Logf("%s: %.4g in a slice, %.4g in a whole cluster, within %.2g", what, got, want, allowed)
+	}
+}
+
+// Mean returns the expected number of records.
+func (t *TailDistribution) Mean() float64 {
+	sum, before := 0.0, 0.0
+	for i, chance := range t.cumulative {
+		chance = min(1, chance*t.probabilityScale)
+		sum += (chance - before) * float64(t.recordCounts[i])
+		before = chance
+	}
+	return sum
+}

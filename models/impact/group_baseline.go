@@ -1,0 +1,155 @@
+package impact
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// A GroupBaseline holds the latency and lag of a consumer group that keeps up with its topic,
+// including its own processing time. It is shared, so callers must not modify it.
+type GroupBaseline struct {
+	DeliveryLatency *stats.Sketch // delivery.latency in ns
+	LagTime         *stats.Sketch // lag.time in ns
+	LagRecords      *stats.Sketch // lag.records, summed over Members members
+	CommittedLag    *stats.Sketch // lag.committed, summed over Members members
+	Members         float64
+}
+
+const (
+	groupBaselineRuns         = 4
+	baselineWarmup            = 2 * time.Second // time for clients to reach all partitions
+	groupBaselineDuration     = 6 * time.Second
+	groupBaselineRecordBudget = 1_000_000 // fewer runs are made if they would exceed this many records
+	groupBaselineMembers      = 3         // at most the real number; each gets the real per-member rate
+	maxPartitionsPerMember    = 4         // the records of any further partitions are folded into these
+	// autoscaledUtilization is the assumed fraction of time for which the members of an autoscaled
+	// group are busy.
+	autoscaledUtilization = 0.8
+)
+
+// GroupBaseline returns the fault-free latency and lag of one consumer group of a topic. Rates are
+// rounded to steps of a factor of √2 and capped at maxRate, because the members might not keep up
+// with more than the scenario's peak load.
+func (s *Sampler) GroupBaseline(ctx context.Context, topic, group int, rate, maxRate unit.Rate, utilization float64) (*GroupBaseline, error) {
+	step := roundGroupRate(rate, maxRate)
+	return s.groupBaselinesByRequest.get(ctx, fmt.Sprint(topic, group, float64(step), roundUtilization(utilization)), func(ctx context.Context) (*GroupBaseline, error) {
+		spec, scale := s.groupBaselineSpec(topic, group, step, roundUtilization(utilization))
+		r, err := s.simulateGroupBaseline(ctx, spec)
+		if err != nil || scale == 1 {
+			return r, err
+		}
+		scaled := *r
+		scaled.Members /= scale
+		return &scaled, nil
+	})
+}
+
+// roundGroupRate returns the rate that is simulated in place of rate: the nearest power of √2,
+// capped at maxRate.
+func roundGroupRate(rate, maxRate unit.Rate) unit.Rate {
+	step := unit.Rate(math.Exp2(math.Round(2*math.Log2(max(float64(rate), 1))) / 2))
+	return min(step, max(maxRate, 1))
+}
+
+// simulateGroupBaseline runs a reduced scenario, or returns its cached result.
+func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec) (*GroupBaseline, error) {
+	return s.groupBaselines.get(ctx, cacheKey(spec), func(ctx context.Context) (*GroupBaseline, error) {
+		runs, err := runReplications(ctx, &s.pool, "readers at rest", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
+			out, err := r.Run(ctx, i)
+			return baselineRun{result: out}, err
+		})
+		if err != nil {
+			return nil, err
+		}
+		label := tally.Label("group", spec.Groups[0].Name)
+		return &GroupBaseline{
+			DeliveryLatency: mergedDistribution(runs, "delivery.latency"+label), LagTime: mergedDistribution(runs, "lag.time"+label),
+			LagRecords: mergedDistribution(runs, "lag.records"+label), CommittedLag: mergedDistribution(runs, "lag.committed"+label),
+			Members: float64(spec.Groups[0].Members),
+		}, nil
+	})
+}
+
+// groupBaselineSpec returns a reduced scenario whose members have the same processing and the same
+// load as those of the full scenario. If they would receive more records than can be simulated, the
+// rate is divided by scale.
+func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilization int) (reduced *scenario.Spec, scale float64) {
+	t := s.spec.Topics[topic]
+	g := s.spec.Groups[group]
+	active := s.activeMembers(topic, group, rate)
+	share := float64(t.Partitions) / active
+	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
+	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active))) // brokers get no more load than in the full scenario
+	brokers := t.ReplicationFactor
+	t.Name, t.Cluster, t.Settings, t.Assignment, t.Partitions = "topic", 0, nil, nil, perMember*members
+	k := sampleKey{topic: topic, utilizationPercent: utilization, isRateSensitive: true}
+	totalRate := rate * unit.Rate(share*float64(members))
+	duration := max(groupBaselineDuration, s.longestTransaction(topic, &g))
+	runs := groupBaselineRecordBudget / (float64(totalRate) * (baselineWarmup + duration).Seconds())
+	scale = max(1, 1/runs)
+	spec := &scenario.Spec{
+		Name: "rest", Source: "slice", Warmup: baselineWarmup, Duration: baselineWarmup + duration, Drain: time.Minute, Replications: min(max(1, int(runs)), groupBaselineRuns),
+		Seed:      rng.DeriveSeed(s.spec.Seed, k.faultHash()),
+		Clusters:  []scenario.Cluster{s.reducedCluster(s.spec.Topics[topic].Cluster, brokers, utilization)},
+		Topics:    []scenario.Topic{t},
+		Producers: s.reducedProducers(&k, totalRate/unit.Rate(scale)),
+	}
+	// Producers fill a batch for one partition and then move on to another, so the size of the
+	// bursts that reach a member depends on the rate of each producer instance.
+	for i := range spec.Producers {
+		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topics[topic].producerKinds[i].Instances*members)/active)))
+	}
+	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "group", 0, []int{0}, members, nil, nil
+	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, withLongPollFetch(g.Config)
+	g.Config.Quota, g.Concurrency, g.MembersAreConsumers = scenario.Quota{}, 0, false
+	spec.Groups, spec.Services = []scenario.Group{g}, s.servicesCalledBy(&g)
+	return spec, scale
+}
+
+// longestTransaction returns how long an open transaction can hold back a group that consumes a
+// topic.
+func (s *Sampler) longestTransaction(topic int, g *scenario.Group) (longest time.Duration) {
+	if !g.Config.ReadCommitted {
+		return 0
+	}
+	checkInterval := s.spec.Clusters[s.spec.Topics[topic].Cluster].Config.TransactionCheckInterval
+	for _, p := range s.topics[topic].producerKinds {
+		longest = max(longest, min(p.CommitEvery, p.Config.TransactionTimeout+checkInterval))
+	}
+	return longest
+}
+
+// simulatedMemberCount returns groupBaselineMembers, or twice as many if rounding to a whole number
+// of producer instances would change whether one instance writes faster than a consumer can
+// process. A producer writes to one partition at a time, so that comparison decides how many
+// records wait.
+func (s *Sampler) simulatedMemberCount(topic, group int, rate unit.Rate, active float64) int {
+	instances, work := float64(max(1, s.topics[topic].producerInstances)), &s.spec.Groups[group].Processing
+	ratePerInstance := float64(rate) * float64(s.spec.Topics[topic].Partitions) / instances
+	clients := instances * groupBaselineMembers / active
+	overloads := func(rate float64) bool { return rate*work.Time.Seconds() > float64(max(1, work.Threads)) }
+	if overloads(ratePerInstance) != overloads(ratePerInstance*clients/max(1, math.Round(clients))) {
+		return 2 * groupBaselineMembers
+	}
+	return groupBaselineMembers
+}
+
+// activeMembers returns how many members have work at the given rate per partition.
+func (s *Sampler) activeMembers(topic, group int, rate unit.Rate) float64 {
+	g, partitions := &s.spec.Groups[group], float64(s.spec.Topics[topic].Partitions)
+	members := float64(g.Members)
+	if g.Autoscaler != nil {
+		work := g.Processing.Time.Seconds() / float64(max(1, g.Processing.Threads))
+		members = max(members, float64(rate)*partitions*work/autoscaledUtilization)
+	}
+	return min(max(1, members), partitions)
+}

@@ -1,0 +1,98 @@
+package impact
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/kafkasim/kafkasim/sim/bug"
+)
+
+// A memo caches values that are expensive to compute. The first caller for a key computes the
+// value, and concurrent callers wait for it.
+type memo[T any] struct {
+	mutex   sync.Mutex
+	entries map[string]*memoEntry[T]
+}
+
+type memoEntry[T any] struct {
+	ready chan struct{} // closed once value and err are set
+	value T
+	err   error
+}
+
+// get returns the value for key, computing it if necessary. A canceled computation is not cached:
+// the next caller, or one that is waiting, computes the value again.
+func (m *memo[T]) get(ctx context.Context, key string, compute func(context.Context) (T, error)) (T, error) {
+	for {
+		e, created := m.reserve(key)
+		if created {
+			e.err = bug.Catch(func() (err error) { // a panic must not leave other callers waiting
+				e.value, err = compute(ctx)
+				return err
+			})
+			m.publish(key, e)
+			return e.value, e.err
+		}
+		select {
+		case <-e.ready:
+		case <-ctx.Done():
+			return e.value, ctx.Err()
+		}
+		if !isCanceled(e.err) {
+			return e.value, e.err
+		}
+	}
+}
+
+// reserve returns the entry for key. If created is true, the entry is new and the caller must
+// compute its value.
+func (m *memo[T]) reserve(key string) (e *memoEntry[T], created bool) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	e, ok := m.entries[key]
+	if !ok {
+		if m.entries == nil {
+			m.entries = map[string]*memoEntry[T]{}
+		}
+		e = &memoEntry[T]{ready: make(chan struct{})}
+		m.entries[key] = e
+	}
+	return e, !ok
+}
+
+// publish wakes the callers that wait for an entry, and removes the entry if its computation was
+// canceled.
+func (m *memo[T]) publish(key string, e *memoEntry[T]) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	if isCanceled(e.err) {
+		delete(m.entries, key)
+	}
+	close(e.ready)
+}
+
+// values returns the successfully computed values in ascending order of key.
+func (m *memo[T]) values() []T {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	var values []T
+	for _, key := range slices.Sorted(maps.Keys(m.entries)) {
+		e := m.entries[key]
+		select {
+		case <-e.ready:
+			if e.err == nil {
+				values = append(values, e.value)
+			}
+		default:
+		}
+	}
+	return values
+}
+
+// isCanceled reports whether err comes from a canceled or expired context.
+func isCanceled(err error) bool {
+	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+}

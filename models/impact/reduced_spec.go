@@ -1,0 +1,286 @@
+package impact
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+	"math"
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// Numbers of partitions per class in a reduced scenario. Each consumer finds a new leader
+// independently, so a class whose leader fails has more partitions.
+const (
+	leaderClassPartitions   = 4
+	followerClassPartitions = 2
+	// When producers can avoid stalled partitions, each class has smallClassPartitions among
+	// defaultHealthyPartitions unaffected ones, because one broker holds only a small share of a
+	// cluster's partitions. With equal numbers, a Java producer loses 20 % too many records to a
+	// paused leader.
+	smallClassPartitions     = 2
+	defaultHealthyPartitions = 16
+	// manyClassesThreshold is the number of classes above which each has only one partition. That
+	// many arise when several brokers fail in turn, and their random variation averages out across
+	// the classes.
+	manyClassesThreshold = 8
+)
+
+const (
+	// incidentWarmup is how long a reduced scenario runs before the first fault. It exceeds the 5 s
+	// for which franz-go keeps metadata before it refreshes, so that the metadata can be of any
+	// age.
+	incidentWarmup = 8 * time.Second
+	// maxRecoveryTime limits how long a reduced scenario runs after the last fault, as does the
+	// duration of the full scenario. The run ends earlier once the cluster has recovered as far as
+	// it can.
+	maxRecoveryTime = 5 * time.Minute
+	// unreachableSessionTimeout is a consumer session timeout that no incident reaches, because the
+	// flow model simulates rebalances itself.
+	unreachableSessionTimeout = time.Hour
+	// defaultFetchMaxWait is Kafka's default for how long a broker holds a fetch that finds no
+	// records.
+	defaultFetchMaxWait = 500 * time.Millisecond
+	// minReducedBrokers is the minimum number of brokers in a reduced scenario, if the full
+	// scenario has that many. The extra brokers hold no partitions. They exist because clients
+	// request metadata from a random broker, and only a few should pick an unresponsive one.
+	minReducedBrokers = 12
+	// maxProducerInstances limits the producer instances in a reduced scenario. Instances are
+	// independent, so losses are scaled up if the full scenario has more.
+	maxProducerInstances = 8
+	// maxTimingRecordSize caps the record size when only times are sampled, so that a restarted
+	// broker has little to replicate; the flow model computes the catch-up itself. A record of this
+	// size fills a batch, as a larger one does.
+	maxTimingRecordSize = 16 * unit.KiB
+)
+
+// reducedSpec returns the scenario that is simulated for k: partitions of each class on as few
+// brokers as necessary. It uses generic names, so that topics with the same settings share a sample
+// set.
+func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
+	original := &s.spec.Topics[k.topic]
+	cluster := s.reducedCluster(original.Cluster, k.affectedBrokers+original.ReplicationFactor, k.utilizationPercent)
+	if racks := cluster.Racks(); k.sameRack && len(racks) > 1 {
+		for i := range cluster.Brokers {
+			cluster.Brokers[i].Rack = racks[0]
+			if i >= k.affectedBrokers {
+				cluster.Brokers[i].Rack = racks[1+i%(len(racks)-1)]
+			}
+		}
+	}
+	topic := *original
+	topic.Name, topic.Cluster, topic.Settings = "topic", 0, nil
+	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // the flow model handles retention
+	topic.Assignment = k.assignment(topic.ReplicationFactor)
+	topic.Partitions = len(topic.Assignment)
+	spec := &scenario.Spec{
+		Name: "slice", Source: "slice", Warmup: k.warmup, Drain: time.Minute, Replications: 1,
+		Seed:     rng.DeriveSeed(s.spec.Seed, k.faultHash()),
+		Clusters: []scenario.Cluster{cluster}, Topics: []scenario.Topic{topic},
+		Producers: s.reducedProducers(k, k.rate()*unit.Rate(topic.Partitions)),
+		Groups:    s.reducedGroups(k.topic, topic.Partitions),
+	}
+	for _, f := range k.faults {
+		f.At += k.warmup
+		f.Between = [2][]scenario.Target{k.expandTargetEach(f.Between[0], len(cluster.Brokers)), k.expandTargetEach(f.Between[1], len(cluster.Brokers))}
+		spec.Faults = append(spec.Faults, f)
+	}
+	if instants := batch.FaultInstants(spec.Faults); len(instants) > 0 {
+		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
+	}
+	return spec
+}
+
+// expandTargetEach replaces TargetEach in one side of a network partition with all unaffected
+// brokers.
+func (k *sampleKey) expandTargetEach(side []scenario.Target, brokers int) []scenario.Target {
+	var expanded []scenario.Target
+	for _, t := range side {
+		if t.Kind != scenario.TargetEach {
+			expanded = append(expanded, t)
+			continue
+		}
+		for b := k.affectedBrokers + 1; b <= brokers; b++ {
+			expanded = append(expanded, scenario.Target{Kind: scenario.TargetBroker, Node: b})
+		}
+	}
+	return expanded
+}
+
+// faultHash hashes the kind, start and targets of the faults, but not their duration or the load.
+// Sample i of all sample sets with the same hash uses the same random numbers.
+func (k *sampleKey) faultHash() uint64 {
+	h := fnv.New64a()
+	for i := range k.faults {
+		f := &k.faults[i]
+		_, _ = fmt.Fprintf(h, "%d %d %v %v\n", f.Kind, f.At, formatTargets(f.Target)[0], [][]string{formatTargets(f.Between[0]...), formatTargets(f.Between[1]...)})
+	}
+	return h.Sum64()
+}
+
+// formatTargets formats a fixed list of fields of each target, so that adding a field to Target
+// does not change the random numbers of the flow and yearly models.
+func formatTargets(targets ...scenario.Target) []string {
+	formatted := make([]string, len(targets))
+	for i, t := range targets {
+		formatted[i] = fmt.Sprintf("{%s %d %d %d %d %d %d %d %s}", t.Kind, t.Cluster, t.Node, t.Topic, t.Partition, t.Group, t.Producer, t.Service, t.Rack)
+	}
+	return formatted
+}
+
+// reducedCluster returns a copy of a cluster with at least the given number of brokers. Its
+// controllers are dedicated, so the caller decides whether a fault affects one.
+func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) scenario.Cluster {
+	c := s.spec.Clusters[clusterIndex]
+	c.Name, c.Settings, c.Operator = "", nil, nil
+	c.Controllers, c.Combined, c.Added = c.VoterCount(), 0, 0
+	racks := c.Racks()
+	c.ControllerRacks = make([]string, c.Controllers)
+	for i := range c.ControllerRacks {
+		c.ControllerRacks[i] = racks[i%len(racks)]
+	}
+	machine := *deratedHardware(c.Brokers[0].Hardware, utilizationPercent)
+	machine.Disk = 0 // the flow model tracks disk space
+	brokers = max(brokers, min(len(c.Brokers), minReducedBrokers))
+	c.Brokers = make([]scenario.Broker, brokers)
+	for i := range c.Brokers {
+		c.Brokers[i] = scenario.Broker{ID: i + 1, Rack: racks[i%len(racks)], Hardware: &machine}
+	}
+	c.Config.OffsetsReplicationFactor = min(c.Config.OffsetsReplicationFactor, brokers)
+	c.Config.AutoLeaderRebalance = false // the flow model does this on its own schedule
+	c.Config = withLongPollFollowers(c.Config)
+	return c
+}
+
+// deratedHardware returns h with utilizationPercent of its capacity removed. This represents other
+// load without simulating it.
+func deratedHardware(h *scenario.Hardware, utilizationPercent int) *scenario.Hardware {
+	if utilizationPercent == 0 {
+		return h
+	}
+	remaining := 1 - float64(utilizationPercent)/100
+	machine := *h
+	machine.CPUOther += (float64(h.Cores) - h.CPUOther) * (1 - remaining)
+	for _, rate := range []*unit.ByteRate{&machine.NetworkBase, &machine.NetworkBurst, &machine.DiskWrite, &machine.DiskRead, &machine.DiskBurst} {
+		*rate = unit.ByteRate(float64(*rate) * remaining)
+	}
+	return &machine
+}
+
+// assignment returns the replica assignment of the reduced topic: the partitions of each class in
+// order, then the healthy partitions.
+func (k *sampleKey) assignment(replicationFactor int) [][]int {
+	var placed [][]int
+	place := func(c PlacementClass) {
+		replicas := make([]int, replicationFactor)
+		for i := range replicas {
+			replicas[i] = int(c[i])
+			if c[i] == 0 { // use the unaffected brokers round-robin
+				replicas[i] = k.affectedBrokers + 1 + (len(placed)+i)%replicationFactor
+			}
+		}
+		placed = append(placed, replicas)
+	}
+	for _, c := range k.classes {
+		for range k.partitionsInClass(c) {
+			place(c)
+		}
+	}
+	for range k.healthyPartitions {
+		place(PlacementClass(make([]byte, replicationFactor)))
+	}
+	return placed
+}
+
+// partitionsInClass returns how many partitions of class c the reduced scenario has.
+func (k *sampleKey) partitionsInClass(c PlacementClass) int {
+	switch {
+	case len(k.classes) > manyClassesThreshold:
+		return 1
+	case k.isRateSensitive || len(k.classes) > 2:
+		return smallClassPartitions
+	case c[0] != 0:
+		return leaderClassPartitions
+	}
+	return followerClassPartitions
+}
+
+// reducedProducers returns the producers of a reduced scenario, with the given total rate. If the
+// incident is rate-sensitive, they share the rate as in the full scenario, within a factor of √2.
+func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Producer {
+	clients := &s.topics[k.topic]
+	producers, share, total := slices.Clone(clients.producerKinds), clients.simulatedInstanceShare(), unit.Rate(0)
+	for i := range producers {
+		p := &producers[i]
+		p.Name = fmt.Sprintf("producer-%d", i+1)
+		p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
+		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
+		if !k.isRateSensitive { // normalize so that more topics share samples; keys spread records evenly
+			p.Rate.Peak, p.Keys = 1, scenario.KeyDistribution{Count: evenSpreadKeyCount}
+			p.Instances = 1 << bits.Len(uint(p.Instances-1))
+			size := unit.Bytes(1) << bits.Len64(uint64(p.RecordSize.Mean-1))
+			if !slices.ContainsFunc(k.faults, isPause) { // keep the size for pauses: a paused broker's sockets buffer a fixed byte count
+				size = min(size, maxTimingRecordSize)
+			}
+			p.RecordSize = scenario.RecordSize{Mean: size, Fixed: true}
+			p.RecordSize.P99 = p.RecordSize.Mean
+		}
+		total += p.Rate.Peak
+	}
+	for i := range producers {
+		producers[i].Rate.Peak *= rate / total
+	}
+	return producers
+}
+
+// reducedGroups returns the consumer groups of a topic, each with one member per partition.
+func (s *Sampler) reducedGroups(topic, partitions int) []scenario.Group {
+	groups := slices.Clone(s.topics[topic].groupKinds)
+	for i := range groups {
+		groups[i].Name, groups[i].Members = fmt.Sprintf("group-%d", i+1), partitions
+		groups[i].Config = withLongPollFetch(groups[i].Config)
+	}
+	return groups
+}
+
+// withLongPollFollowers returns c with follower fetches that wait at the leader for the next
+// record, as withLongPollFetch does for consumers.
+func withLongPollFollowers(c scenario.BrokerConfig) scenario.BrokerConfig {
+	if c.ReplicaFetchMinBytes <= 1 {
+		c.ReplicaFetchMinBytes, c.ReplicaFetchWaitMax = 1, max(c.ReplicaFetchWaitMax, min(defaultFetchMaxWait, c.ReplicaLagTimeMax/2))
+	}
+	return c
+}
+
+// withLongPollFetch returns c with fetches that wait at the broker for the next record. A consumer
+// that polls in a tight loop gets the record no sooner and causes a thousand times as many events.
+func withLongPollFetch(c scenario.ConsumerConfig) scenario.ConsumerConfig {
+	if c.FetchMinBytes <= 1 {
+		c.FetchMinBytes, c.FetchMaxWait = 1, max(c.FetchMaxWait, defaultFetchMaxWait)
+	}
+	return c
+}
+
+// cacheKey returns the canonical form of a reduced scenario; scenarios with equal keys share their
+// results. All brokers have the same hardware, so it is encoded only once.
+func cacheKey(spec *scenario.Spec) string {
+	cluster := spec.Clusters[0]
+	machine := cluster.Brokers[0].Hardware
+	cluster.Brokers = slices.Clone(cluster.Brokers)
+	for i := range cluster.Brokers {
+		cluster.Brokers[i].Hardware = nil
+	}
+	stripped := *spec
+	stripped.Clusters = []scenario.Cluster{cluster}
+	text, err := json.Marshal([]any{&stripped, machine})
+	if err != nil {
+		panic(fmt.Sprintf("price: a slice without a canonical form: %v", err))
+	}
+	return string(text)
+}

@@ -1,0 +1,115 @@
+package impact
+
+import (
+	"context"
+	"sync"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/bug"
+)
+
+// A runnerPool limits the number of concurrent simulations and reuses their runners.
+type runnerPool struct {
+	semaphore     chan struct{} // holds one token per running simulation
+	idleRunners   sync.Pool     // finished runners, kept to reuse their memory
+	progress      func(description string, done, total int)
+	progressMutex sync.Mutex
+}
+
+// runReplications calls runOne for each replication of a reduced scenario. It returns the error of
+// the first replication that failed.
+func runReplications[T any](ctx context.Context, p *runnerPool, description string, spec *scenario.Spec,
+	runOne func(ctx context.Context, runner *batch.Runner, i int) (T, error),
+) ([]T, error) {
+	model, err := batch.New(spec)
+	if err != nil {
+		return nil, err
+	}
+	total := spec.Replications
+	out, errs := make([]T, total), make([]error, total)
+	numbers := make(chan int, total)
+	for i := range total {
+		numbers <- i
+	}
+	close(numbers)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := p.startProgress(description, total)
+	var wg bug.WaitGroup
+	for range min(total, cap(p.semaphore)) {
+		wg.Go(func() {
+			runner := p.getRunner(model)
+			defer p.idleRunners.Put(runner)
+			for i := range numbers {
+				p.semaphore <- struct{}{}
+				errs[i] = bug.Catch(func() (err error) {
+					out[i], err = runOne(ctx, runner, i)
+					return err
+				})
+				<-p.semaphore
+				if errs[i] != nil {
+					cancel()
+					return
+				}
+				done()
+			}
+		})
+	}
+	wg.Wait()
+	return out, firstRealError(errs)
+}
+
+// firstRealError returns the first error that is not a cancellation, or the first cancellation if
+// there is no other error.
+func firstRealError(errs []error) error {
+	var first error
+	for _, err := range errs {
+		if err != nil && (first == nil || isCanceled(first) && !isCanceled(err)) {
+			first = err
+		}
+	}
+	return first
+}
+
+// acquire waits for a free simulation slot and reports description as progress. The caller must
+// call release when the run ends.
+func (p *runnerPool) acquire(description string) (release func()) {
+	p.semaphore <- struct{}{}
+	p.reportProgress(func() (string, int, int) { return description, 0, 0 })
+	return func() { <-p.semaphore }
+}
+
+// getRunner returns a runner for model, reusing the memory of an idle runner if there is one.
+func (p *runnerPool) getRunner(model *batch.Model) *batch.Runner {
+	runner, ok := p.idleRunners.Get().(*batch.Runner)
+	if !ok {
+		return model.NewRunner()
+	}
+	runner.SwitchTo(model)
+	return runner
+}
+
+// startProgress reports that 0 of total runs are done, and returns a function to call after each
+// run.
+func (p *runnerPool) startProgress(description string, total int) (done func()) {
+	n := -1
+	done = func() {
+		p.reportProgress(func() (string, int, int) {
+			n++
+			return description, n, total
+		})
+	}
+	done()
+	return done
+}
+
+// reportProgress calls status and passes its result to the progress callback, while holding
+// progressMutex.
+func (p *runnerPool) reportProgress(status func() (description string, done, total int)) {
+	p.progressMutex.Lock()
+	defer p.progressMutex.Unlock()
+	if description, done, total := status(); p.progress != nil {
+		p.progress(description, done, total)
+	}
+}

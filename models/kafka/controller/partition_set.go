@@ -1,0 +1,38 @@
+package controller
+
+import (
+	"math/bits"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+)
+
+// A partitionSet is a bit set of partitions that is iterated in ascending order.
+type partitionSet []uint64
+
+func newPartitionSet(partitions int) partitionSet {
+	return make(partitionSet, (partitions+63)/64)
+}
+
+// set adds p to the set if in is true, and removes it otherwise.
+func (s partitionSet) set(p kafka.PartitionID, in bool) {
+	word, bit := p>>6, uint64(1)<<uint(p&63)
+	if in {
+		s[word] |= bit
+	} else {
+		s[word] &^= bit
+	}
+}
+
+// next returns the first member at or after p, or false if there is none.
+func (s partitionSet) next(p kafka.PartitionID) (kafka.PartitionID, bool) {
+	for word := int(p >> 6); word < len(s); word++ {
+		rest := s[word]
+		if word == int(p>>6) {
+			rest &= ^uint64(0) << uint(p&63)
+		}
+		if rest != 0 {
+			return kafka.PartitionID(word<<6 + bits.TrailingZeros64(rest)), true
+		}
+	}
+	return 0, false
+}

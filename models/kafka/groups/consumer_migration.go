@@ -1,0 +1,146 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A classic group is converted to the consumer protocol when the first member using that protocol
+// joins (group.consumer.migration.policy). Its classic members keep sending JoinGroup, SyncGroup
+// and Heartbeat, but the coordinator answers each member individually, without a join phase.
+//
+// The downgrade that happens when a group loses its last consumer-protocol member is not modelled.
+
+// usesClassicProtocol reports whether the member uses the classic protocol.
+func (m *consumerMember) usesClassicProtocol() bool {
+	return m.subscription.Protocol != scenario.ConsumerProtocol
+}
+
+// upgradeToConsumerProtocol converts a classic group to a consumer-protocol group
+// (GroupMetadataManager.convertToConsumerGroup, ConsumerGroup.fromClassicGroup).
+func (g *Group) upgradeToConsumerProtocol(now sim.Time, out []GroupEffect) []GroupEffect {
+	c := &g.consumer
+	c.consumerState = consumerState{epoch: g.generation, targetEpoch: g.generation, target: g.plan, assignedAt: sim.Never, members: c.members[:0]}
+	c.owners = newOwnerTable(g.cfg.Topics)
+	c.metadataChanged = true // an upgrade always bumps the group epoch
+	for i := range g.members {
+		c.setOwner(g.members[i].key, g.plan.Owned(g.members[i].key))
+	}
+	g.lastVersion++
+	for i := range g.members {
+		out = g.failPendingJoin(i, RebalanceInProgress, out)
+		out = g.completePendingSync(i, RebalanceInProgress, out)
+		old := &g.members[i]
+		m := &c.members[c.putMember(consumerMember{
+			key: old.key, static: old.static, subscription: old.subscription, epoch: g.generation, previousEpoch: g.generation,
+			assigned: c.inheritPartitions(old), session: noDeadline(), revocation: noDeadline(),
+		})]
+		out = setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
+		c.pendingRecords = append(c.pendingRecords, c.withGroupState(g.lastVersion, consumerRecord{member: *m}))
+	}
+	c.recountReconciled()
+	g.clearClassicState()
+	g.pendingWrites, g.leader, g.upgraded = g.pendingWrites[:0], NoMember(), true
+	return append(out, GroupEffect{Kind: GroupStore, Version: g.lastVersion, MemberCount: int32(len(c.members))})
+}
+
+// inheritPartitions returns the partitions that a member owns when its group is upgraded. Kafka
+// uses only the last assignment. Here a cooperative member also keeps the partitions it has yet to
+// revoke, so that no partition has two consumers.
+func (c *consumerGroup) inheritPartitions(old *groupMember) []int32 {
+	partitions := slices.Clone(c.target.Owned(old.key))
+	for _, p := range effectiveOwnership(old.subscription).Owned {
+		if c.owners[p] == NoMember() {
+			c.owners[p] = old.key
+			partitions = append(partitions, p)
+		}
+	}
+	slices.Sort(partitions)
+	return partitions
+}
+
+// effectiveOwnership returns a subscription listing the partitions that a joining classic member
+// really owns. An eager member owns none, whatever its assignor remembers.
+func effectiveOwnership(s *Subscription) *Subscription {
+	if s.Protocol == scenario.Eager {
+		return &Subscription{}
+	}
+	return s
+}
+
+// onClassicJoin handles a JoinGroup sent to a consumer-protocol group
+// (classicGroupJoinToConsumerGroup). There is no join phase and no group leader.
+func (g *Group) onClassicJoin(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
+	c := &g.consumer
+	if r.Key.Incarnation == NoIncarnation {
+		r.Key = g.newKey(r.Key.Member)
+		if !r.Static {
+			return append(out, newResponse(r, MemberIDRequired))
+		}
+	} else if r.Static && c.find(r.Key) < 0 {
+		return append(out, newResponse(r, c.unknownMemberError(r)))
+	}
+	i := c.find(r.Key)
+	if i < 0 {
+		r.Generation = 0
+		var err GroupError
+		if i, _, err = c.getOrAddMember(r); err != NoGroupError {
+			return append(out, newResponse(r, err))
+		}
+	}
+	_, out = g.updateMemberAssignment(now, i, effectiveOwnership(r.Subscription), out)
+	m := &c.members[i]
+	m.subscription = r.Subscription
+	out = m.startRebalanceTimeout(now, out) // deadline for the member's SyncGroup
+	out = g.storeConsumerRecord(consumerRecord{member: *m}, out)
+	response := newResponse(r, NoGroupError)
+	response.Response.Generation, response.Version = m.epoch, g.lastVersion
+	return append(out, response)
+}
+
+// unknownMemberError returns the error for a classic member whose id is unknown
+// (validateConsumerGroupMember).
+func (c *consumerGroup) unknownMemberError(r GroupRequest) GroupError {
+	if r.Static && c.findStatic(r.Key.Member) >= 0 {
+		return FencedInstanceID
+	}
+	return UnknownMemberID
+}
+
+// onClassicRequest handles a SyncGroup or Heartbeat sent to a consumer-protocol group
+// (classicGroupSyncToConsumerGroup, classicGroupHeartbeatToConsumerGroup). A member's generation is
+// its member epoch, and it must rejoin whenever its assignment can change.
+func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect) []GroupEffect {
+	c := &g.consumer
+	i := c.find(r.Key)
+	if i < 0 {
+		return append(out, newResponse(r, c.unknownMemberError(r)))
+	}
+	m := &c.members[i]
+	if r.Generation != m.epoch {
+		return append(out, newResponse(r, IllegalGeneration))
+	}
+	out = setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
+	response := newResponse(r, NoGroupError)
+	switch {
+	case r.Kind == SyncGroup && (m.epoch == c.targetEpoch || len(m.revoking) > 0):
+		m.revocation.cancel()
+		response.Response.Plan = &Plan{Members: []MemberKey{m.key}, partitionsByMember: [][]int32{m.assigned}}
+	case r.Kind == SyncGroup:
+		response.Response.Error = RebalanceInProgress
+	case m.epoch < c.epoch || len(m.revoking) > 0 || m.awaitsUnreleased && c.areTargetPartitionsReleased(m):
+		response.Response.Error = RebalanceInProgress
+		if m.revocation.due == sim.Never {
+			out = m.startRebalanceTimeout(now, out) // deadline for the member's JoinGroup
+		}
+	}
+	return append(out, response)
+}
+
+// areTargetPartitionsReleased reports whether no other member still owns any of m's target
+// partitions (ConsumerGroup.waitingOnUnreleasedPartition).
+func (c *consumerGroup) areTargetPartitionsReleased(m *consumerMember) bool {
+	return !slices.ContainsFunc(c.target.Owned(m.key), func(p int32) bool { return c.owners[p] != NoMember() && c.owners[p] != m.key })
+}

@@ -1,0 +1,161 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A groupMember is the coordinator's state for one member of a classic group
+// (classic/ClassicGroupMember.java).
+type groupMember struct {
+	key          MemberKey
+	static       bool
+	isNew        bool // has not completed a join phase yet
+	awaitingJoin bool
+	awaitingSync bool
+	pendingSync  bool // has not yet sent a SyncGroup in this generation
+	joinSequence uint32
+	syncSequence uint32
+	subscription *Subscription
+	session      groupDeadline
+}
+
+// hasSatisfiedHeartbeat reports whether the member survives a session timeout because the
+// coordinator is holding one of its requests, like the Kafka method of that name.
+func (m *groupMember) hasSatisfiedHeartbeat() bool {
+	return !m.isNew && (m.awaitingJoin || m.awaitingSync)
+}
+
+// A pendingMember has been given a member id but has not yet rejoined with it.
+type pendingMember struct {
+	key     MemberKey
+	session groupDeadline
+}
+
+// findMember returns the index of the member with the given key, or -1.
+func (g *Group) findMember(key MemberKey) int {
+	if i := int(key.Member); i >= 0 && i < len(g.members) && g.members[i].key == key {
+		return i // fast path: if no member is missing, the member number is the index
+	}
+	low, high := 0, len(g.members)
+	for low < high { // inlined binary search, because every request looks up its member
+		if middle := (low + high) / 2; g.members[middle].key.compare(key) < 0 {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	if low == len(g.members) || g.members[low].key != key {
+		return -1
+	}
+	return low
+}
+
+// findStatic returns the index of the static member for the given instance, or -1.
+func (g *Group) findStatic(instance MemberID) int {
+	return slices.IndexFunc(g.members, func(m groupMember) bool { return m.static && m.key.Member == instance })
+}
+
+func (g *Group) findPending(key MemberKey) int {
+	return slices.IndexFunc(g.pendingMembers, func(p pendingMember) bool { return p.key == key })
+}
+
+func (g *Group) dropPending(i int) { g.pendingMembers = slices.Delete(g.pendingMembers, i, i+1) }
+
+// haveAllJoined reports whether every known member is waiting for the join phase to end.
+func (g *Group) haveAllJoined() bool {
+	if len(g.pendingMembers) > 0 {
+		return false
+	}
+	if g.unjoinedHint < len(g.members) && !g.members[g.unjoinedHint].awaitingJoin {
+		return false
+	}
+	for i := range g.members {
+		if !g.members[i].awaitingJoin {
+			g.unjoinedHint = i
+			return false
+		}
+	}
+	return true
+}
+
+// newKey returns a member id that has never been used.
+func (g *Group) newKey(instance MemberID) MemberKey {
+	g.lastIncarnation++
+	return MemberKey{Member: instance, Incarnation: g.lastIncarnation}
+}
+
+// insertMember adds a member in key order and returns its index.
+func (g *Group) insertMember(m groupMember) int {
+	i, _ := slices.BinarySearchFunc(g.members, m.key, func(m groupMember, key MemberKey) int { return m.key.compare(key) })
+	g.members = slices.Insert(g.members, i, m)
+	if g.leader == NoMember() {
+		g.leader = m.key
+	}
+	return i
+}
+
+// removeMember removes member i. If it was the leader, the first remaining member takes over; Kafka
+// picks an arbitrary one.
+func (g *Group) removeMember(i int) {
+	key := g.members[i].key
+	g.members = slices.Delete(g.members, i, i+1)
+	if g.leader != key {
+		return
+	}
+	g.leader = NoMember()
+	if len(g.members) > 0 {
+		g.leader = g.members[0].key
+	}
+}
+
+// evictMember fails the member's pending JoinGroup with UNKNOWN_MEMBER_ID and removes the member.
+func (g *Group) evictMember(i int, out []GroupEffect) []GroupEffect {
+	out = g.failPendingJoin(i, UnknownMemberID, out)
+	g.removeMember(i)
+	return out
+}
+
+// failPendingJoin fails the pending JoinGroup of member i, if there is one.
+func (g *Group) failPendingJoin(i int, err GroupError, out []GroupEffect) []GroupEffect {
+	m := &g.members[i]
+	if !m.awaitingJoin {
+		return out
+	}
+	m.awaitingJoin = false
+	return append(out, newResponse(GroupRequest{Kind: JoinGroup, Key: m.key, Sequence: m.joinSequence}, err))
+}
+
+// completePendingSync responds to the pending SyncGroup of member i, if there is one.
+func (g *Group) completePendingSync(i int, err GroupError, out []GroupEffect) []GroupEffect {
+	m := &g.members[i]
+	if !m.awaitingSync {
+		return out
+	}
+	m.awaitingSync = false
+	effect := newResponse(GroupRequest{Kind: SyncGroup, Key: m.key, Sequence: m.syncSequence}, err)
+	if err == NoGroupError {
+		effect.Response.Plan = g.plan
+	}
+	return append(out, effect)
+}
+
+// renewSession restarts the session timeout of member i.
+func (g *Group) renewSession(now sim.Time, i int, out []GroupEffect) []GroupEffect {
+	m := &g.members[i]
+	return setSessionDeadline(&m.session, m.key, now.Add(m.subscription.SessionTimeout), out)
+}
+
+// setSessionDeadline moves a session's deadline and requests a wake-up unless one is already
+// scheduled by then.
+func setSessionDeadline(session *groupDeadline, key MemberKey, at sim.Time, out []GroupEffect) []GroupEffect {
+	if !session.set(at) {
+		return out
+	}
+	return append(out, newWakeEffect(SessionTimer, key, at))
+}
+
+func newWakeEffect(kind GroupTimerKind, key MemberKey, at sim.Time) GroupEffect {
+	return GroupEffect{Kind: GroupWake, Timer: GroupTimer{Kind: kind, Key: key, At: at}}
+}

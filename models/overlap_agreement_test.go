@@ -1,0 +1,26 @@
+package models
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+)
+
+// TestOverlappingOutagesAgreeBetweenModels checks outages that last for minutes and overlap in one
+// replica set. The flow model must match the batch model, although its samples shorten each wait to
+// about half a minute.
+func TestOverlappingOutagesAgreeBetweenModels(t *testing.T) {
+	effort.SkipIfShort(t)
+	const runs = 8
+	for _, name := range []string{"last-leader-dies-alone", "all-disks-lost"}[:effort.ByTestMode(0, 1, 2)] {
+		batchSet, flowSet := runBatchAndFlow(t, filepath.Join("testdata", "overlap", name+".yaml"), runs, nil)
+		for _, metric := range []string{"records.lost.acked", "records.truncated", "leaderless.time", "elections.unclean", "produce.stall"} {
+			v := compareMeans(valuesPerRun(batchSet, metric), valuesPerRun(flowSet, metric), 0.1)
+			t.Logf("%s %s: %s", name, metric, v.summary)
+			if v.exceedsTolerance || len(valuesPerRun(batchSet, metric)) < runs {
+				t.Errorf("%s %s: %s", name, metric, v.summary)
+			}
+		}
+	}
+}

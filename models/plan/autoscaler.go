@@ -1,0 +1,25 @@
+package plan
+
+import "time"
+
+// defaultAutoCommitInterval is the Java client's default for auto.commit.interval.ms.
+const defaultAutoCommitInterval = 5 * time.Second
+
+// KEDASettings holds the settings of KEDA's lag-based autoscaler for one consumer group.
+type KEDASettings struct{ LagThreshold, MinConsumers, MaxConsumers int }
+
+// KEDASettings returns settings that keep the planned number of consumers at the peak. The lag that
+// KEDA sees in a healthy group is the records that are processed but not yet committed, on average
+// half a commit interval of traffic. KEDA therefore requests λ·c/(2·threshold) consumers,
+// regardless of their throughput (keda issue 1983).
+func (p *Plan) KEDASettings(d *Demand) KEDASettings {
+	uncommitted := float64(d.PeakIngress) / float64(d.RecordSize) * defaultAutoCommitInterval.Seconds() / 2
+	trough := 2*d.MeanToPeakRatio - 1 // lowest rate of a smooth daily curve, relative to the peak
+	return KEDASettings{max(1, int(uncommitted/float64(p.ConsumersPerGroup))), max(1, ceilInt(float64(p.ConsumersPerGroup)*trough)), p.Partitions}
+}
+
+// ConsumerHourlyPrice returns the hourly price of one consumer, which is that of one core of the
+// controllers' instance type.
+func (c *Catalogue) ConsumerHourlyPrice() float64 {
+	return c.cheapestMachine.PricePerHour / float64(c.cheapestMachine.Cores)
+}

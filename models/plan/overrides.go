@@ -1,0 +1,110 @@
+package plan
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+)
+
+// ApplyOverrides returns a scenario's source with --set overrides applied. An override is skipped
+// if its path selects one of several items that a single entry defines, so callers should parse the
+// result and compare it with the intended scenario.
+func ApplyOverrides(source string, changes []scenario.Override) string {
+	text := normalizeText(source)
+	for _, change := range changes {
+		root, problems := yamltree.Read([]byte(text), false)
+		if len(problems) > 0 {
+			return text
+		}
+		value := parseOverrideValue(change.Value)
+		old := setPath(root, change.Path, "", value)
+		if old != nil && old.Kind == yamltree.Scalar && value.Kind == yamltree.Scalar {
+			text = applyEdits(text, []scalarEdit{{old, formatScalar(value)}})
+			continue
+		}
+		key, _, _ := strings.Cut(change.Path, ".")
+		text = withSection(text, formatSection(key, root.Get(key)))
+	}
+	return text
+}
+
+// formatScalar formats a YAML scalar, with quotes only where they are needed.
+func formatScalar(n *yamltree.Node) string {
+	if !n.Quoted && regexp.MustCompile(`^[A-Za-z0-9./][A-Za-z0-9_./ -]*$`).MatchString(n.Text) {
+		return n.Text
+	}
+	return compactJSON(n)
+}
+
+// parseOverrideValue parses the value of a --set override, which is either flow-style YAML or plain
+// text.
+func parseOverrideValue(text string) *yamltree.Node {
+	if strings.HasPrefix(text, "[") || strings.HasPrefix(text, "{") {
+		if n, problems := yamltree.Read([]byte(text), false); len(problems) == 0 {
+			return n
+		}
+	}
+	plain := strings.Trim(text, `"'`)
+	return &yamltree.Node{Kind: yamltree.Scalar, Text: plain, Quoted: plain != text}
+}
+
+// setPath sets the value at path below n and returns the previous value, or nil if there was none.
+// parentKey is the key under which n is stored.
+func setPath(n *yamltree.Node, path, parentKey string, value *yamltree.Node) (old *yamltree.Node) {
+	if n.Kind == yamltree.List {
+		i, rest := findListItem(n, path)
+		if i < 0 {
+			return nil
+		}
+		if rest != "" {
+			return setPath(n.Items[i], rest, "", value)
+		}
+		old, n.Items[i] = n.Items[i], value
+		return old
+	}
+	if n.Kind == yamltree.Scalar {
+		return nil
+	}
+	n.Kind = yamltree.Map
+	key, rest, deeper := strings.Cut(path, ".")
+	if slices.Contains([]string{"config", "client_options", "hardware", "features"}, parentKey) { // keys in these maps contain dots
+		key, deeper = path, false
+	}
+	i := slices.IndexFunc(n.Entries, func(e yamltree.Entry) bool { return e.Key == key })
+	if i < 0 {
+		i, n.Entries = len(n.Entries), append(n.Entries, yamltree.Entry{Key: key, Value: &yamltree.Node{Kind: yamltree.Empty}})
+	}
+	if deeper {
+		return setPath(n.Entries[i].Value, rest, key, value)
+	}
+	old, n.Entries[i].Value = n.Entries[i].Value, value
+	return old
+}
+
+// findListItem returns the index of the list item that path starts with, selected by name or by
+// number, and the rest of the path. The index is -1 if there is no such item. Names may contain
+// dots.
+func findListItem(n *yamltree.Node, path string) (at int, rest string) {
+	at, length := -1, -1
+	for i, item := range n.Items {
+		name := item.Get("name")
+		if name == nil {
+			name = item.Get("group")
+		}
+		if name != nil && len(name.Text) > length && strings.HasPrefix(path+".", name.Text+".") {
+			at, length = i, len(name.Text)
+		}
+	}
+	if at >= 0 {
+		return at, strings.TrimPrefix(path[length:], ".")
+	}
+	number, rest, _ := strings.Cut(path, ".")
+	if i, err := strconv.Atoi(number); err == nil && i >= 0 && i < len(n.Items) {
+		return i, rest
+	}
+	return -1, ""
+}

@@ -1,0 +1,79 @@
+package plan
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const (
+	defaultReplicationFactor = 3
+	maxReplicationFactor     = 9
+	year                     = 365 * day
+)
+
+// ChooseReplicationFactor sets the replication factor that the failure tolerance and the durability
+// objectives require, and returns the reason. The demand's ingress and retained bytes must already
+// be set.
+func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reason string) {
+	required := requiredNines(objectives)
+	d.ReplicationFactor = 1
+	switch {
+	case d.ToleratedFailure != Healthy:
+		d.ReplicationFactor = defaultReplicationFactor
+		reason = fmt.Sprintf("replication factor 3, so that each acknowledged record is still on two brokers with %s, and writes go on", d.ToleratedFailure)
+	case required == 0:
+		d.ReplicationFactor = defaultReplicationFactor
+		return "replication factor 3, as usual: nothing says how much must hold"
+	}
+	least := d.ReplicationFactor
+	for d.ReplicationFactor < maxReplicationFactor && d.durabilityNines() < required {
+		d.ReplicationFactor++
+	}
+	if required > 0 && (d.ReplicationFactor > least || reason == "") {
+		reason = fmt.Sprintf("replication factor %g, which keeps %.1f nines where brokers lose their disks one by one", d.ReplicationFactor, d.durabilityNines())
+		if fewer := *d; d.ReplicationFactor > 1 {
+			fewer.ReplicationFactor--
+			reason += fmt.Sprintf("; %g would keep %.1f", fewer.ReplicationFactor, fewer.durabilityNines())
+		}
+	}
+	return reason
+}
+
+// durabilityNines returns the nines of durability of the data written in one year. A set of n
+// replicas loses everything that it retains whenever all of its disks fail at once. That happens
+// n·λ·(λ·τ)ⁿ⁻¹ times per year, where a broker loses its data λ times per year and re-replication
+// takes τ.
+//
+// Source: the birth-death chain of n replicas with parallel repairs, for λ·τ far below 1
+// (models/markov solves it exactly).
+func (d *Demand) durabilityNines() float64 {
+	lossesPerYear, repairYears := scenario.DataLossesPerYear(scenario.AWSNVMe), max(d.RereplicationTime, time.Hour).Hours()/year.Hours()
+	retainedFraction := float64(d.RetainedBytes+d.TieredBytes) / (float64(d.PeakIngress) * d.MeanToPeakRatio * year.Seconds())
+	return max(0, -math.Log10(d.ReplicationFactor*lossesPerYear*math.Pow(lossesPerYear*repairYears, d.ReplicationFactor-1)*min(1, retainedFraction)))
+}
+
+// requiredNines returns the highest durability, in nines, that the objectives require, or 0 if they
+// require none.
+func requiredNines(objectives []scenario.Objective) float64 {
+	most := 0.0
+	for i := range objectives {
+		o := &objectives[i]
+		if !IsDurabilityMetric(o.Metric) || o.Op != scenario.OpGreater && o.Op != scenario.OpGreaterEqual {
+			continue
+		}
+		required := o.Value
+		if !strings.Contains(o.Metric, ".nines") {
+			required = -math.Log10(max(1e-15, 1-o.Value))
+		}
+		most = max(most, required)
+	}
+	return most
+}
+
+// IsDurabilityMetric reports whether a metric measures how rare losses are over years, which a
+// simulated day cannot determine.
+func IsDurabilityMetric(metric string) bool { return strings.HasPrefix(metric, "durability.") }

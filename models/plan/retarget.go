@@ -1,0 +1,116 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+)
+
+// plannedRackNames returns the rack names of a planned cluster. It keeps the names of the
+// scenario's cluster, so that references to them stay valid, and numbers any additional racks.
+func plannedRackNames(was *scenario.Cluster, zones int) []string {
+	var names []string
+	if was != nil {
+		names = was.AllRacks()
+	}
+	for i := 1; len(names) < zones; i++ {
+		if name := strconv.Itoa(i); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names[:zones]
+}
+
+// formatRacks formats rack names as a scenario value: a list, or just the count if the racks are
+// numbered from 1.
+func formatRacks(names []string) string {
+	numbered := true
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		numbered = numbered && name == strconv.Itoa(i+1)
+		quoted[i] = formatScalar(&yamltree.Node{Text: name})
+	}
+	if numbered {
+		return strconv.Itoa(len(names))
+	}
+	return "[" + strings.Join(quoted, ", ") + "]"
+}
+
+// retargetScenario returns a scenario's source without references to brokers, controllers or racks
+// that the planned cluster lacks. Faults are redirected to existing targets, and manual replica
+// assignments are removed.
+func (p *Plan) retargetScenario(text string, spec *scenario.Spec, d *Demand) string {
+	root, problems := yamltree.Read([]byte(text), false)
+	if len(problems) > 0 {
+		return text
+	}
+	racks := plannedRackNames(&spec.Clusters[0], d.Zones)
+	var edits []scalarEdit
+	var visit func(n *yamltree.Node)
+	visit = func(n *yamltree.Node) {
+		if n == nil {
+			return
+		}
+		if remapped := p.remapTarget(n.Text, racks); n.Kind == yamltree.Scalar && remapped != n.Text {
+			edits = append(edits, scalarEdit{n, remapped})
+		}
+		for _, item := range n.Items {
+			visit(item)
+		}
+		for _, e := range n.Entries {
+			visit(e.Value)
+		}
+	}
+	visit(root.Get("faults"))
+	text = applyEdits(text, edits)
+	topics, placed := root.Get("topics"), false
+	if topics != nil {
+		for _, item := range topics.Items {
+			placed = removeAssignment(item) || placed
+		}
+	}
+	if !placed {
+		return text
+	}
+	return withSection(text, formatSection("topics", topics))
+}
+
+// remapTarget returns a fault's target if the planned cluster has it, or else an existing target of
+// the same kind.
+func (p *Plan) remapTarget(text string, racks []string) string {
+	kind, name, _ := strings.Cut(text, " ")
+	number, err := strconv.Atoi(name)
+	switch {
+	case kind == "broker" && err == nil && number > p.Brokers:
+		return fmt.Sprintf("broker %d", (number-1)%p.Brokers+1)
+	case kind == "controller" && err == nil && number > 0 && (number <= 100 || number > 100+controllerCount):
+		return fmt.Sprintf("controller %d", 101+(number-1)%100%controllerCount)
+	case (kind == "rack" || kind == "zone" || kind == "az") && name != "" && !slices.Contains(racks, name):
+		return kind + " " + racks[0]
+	}
+	return text
+}
+
+// removeAssignment replaces a topic's manual replica assignment with the equivalent partition count
+// and replication factor. It reports whether the topic had an assignment.
+func removeAssignment(topic *yamltree.Node) bool {
+	at := slices.IndexFunc(topic.Entries, func(e yamltree.Entry) bool { return e.Key == "assignment" && len(e.Value.Items) > 0 })
+	if at < 0 {
+		return false
+	}
+	lists := topic.Entries[at].Value.Items
+	topic.Entries = slices.Delete(topic.Entries, at, at+1)
+	for _, count := range []struct {
+		key   string
+		value int
+	}{{"partitions", len(lists)}, {"replication_factor", len(lists[0].Items)}} {
+		if topic.Get(count.key) == nil {
+			topic.Entries = append(topic.Entries, yamltree.Entry{Key: count.key, Value: &yamltree.Node{Kind: yamltree.Scalar, Text: strconv.Itoa(count.value)}})
+		}
+	}
+	return true
+}

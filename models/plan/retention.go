@@ -1,0 +1,47 @@
+package plan
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// maxRetainedRecords returns the most records that are retained at once if each is deleted after
+// window, which is the count in the busiest interval of that length. If the curve is shorter than
+// window, it is assumed to repeat: a one-day curve with a week's retention is counted at its mean
+// rate, however high its peak.
+func maxRetainedRecords(c *workload.Curve, window time.Duration) float64 {
+	end := c.End()
+	if window >= end.Sub(0) {
+		return c.Integral(end) * window.Seconds() / end.Seconds()
+	}
+	// On a smooth curve, 1000 steps miss the maximum by less than one millionth.
+	const steps = 1000
+	most := 0.0
+	for i := range steps + 1 {
+		from := sim.Time(float64(end.Sub(0)-window) * float64(i) / steps)
+		most = max(most, c.Integral(from.Add(window))-c.Integral(from))
+	}
+	return most
+}
+
+// retainedBytes returns the most bytes of a topic that are retained at once, before replication.
+func retainedBytes(spec *scenario.Spec, topic int) unit.Bytes {
+	t := &spec.Topics[topic]
+	bytes := 0.0
+	for _, in := range spec.Inflows(topic) {
+		records := workload.NewCurve(in.Producer.Rate, spec.Duration)
+		n := records.Integral(records.End())
+		if t.Config.RetentionTime != scenario.Forever {
+			n = maxRetainedRecords(records, t.Config.RetentionTime)
+		}
+		bytes += n * in.RecordSize * in.Share
+	}
+	if t.Config.RetentionBytes != scenario.Unbounded {
+		bytes = min(bytes, float64(t.Config.RetentionBytes)*float64(t.Partitions))
+	}
+	return unit.Bytes(bytes)
+}

@@ -1,0 +1,202 @@
+package plan
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// A Resource is a broker resource that can be exhausted.
+type Resource uint8
+
+// The resources of a broker.
+const (
+	NetworkIn Resource = iota
+	NetworkOut
+	DiskThroughput
+	CPU
+	DiskSpace
+	PartitionCount
+)
+
+// String returns the name of the resource.
+func (r Resource) String() string {
+	return [...]string{"network in", "network out", "disk throughput", "cpu", "disk space", "partitions"}[r]
+}
+
+// Unit returns the unit of the resource's load, in the form that result.FormatQuantity accepts.
+func (r Resource) Unit() string {
+	return [...]string{"bytes/s", "bytes/s", "bytes/s", "cores", "bytes", ""}[r]
+}
+
+// maxUtilization returns the fraction of a resource that a plan may use in state s. The rest is
+// headroom for unforeseen load.
+//
+// Source: the default goals of Cruise Control (0.7 for CPU, 0.8 for network and disk). Catch-up and
+// re-replication are computed to finish in time, so they may use the full capacity.
+func (r Resource) maxUtilization(s ClusterState) float64 {
+	switch {
+	case s == CatchingUp || s == Rereplicating || r == PartitionCount:
+		return 1
+	case r == CPU:
+		return 0.7
+	}
+	return 0.8
+}
+
+// A Usage is the load on one resource of a broker in one cluster state.
+type Usage struct {
+	Resource       Resource
+	State          ClusterState
+	Load           float64 // in the unit given by Resource.Unit
+	FixedLoad      float64 // part of Load that does not grow with the demand
+	Capacity       float64 // total amount of the resource on one broker
+	MaxUtilization float64 // fraction of Capacity that a plan may use
+}
+
+// Utilization returns the load as a fraction of the capacity.
+func (u Usage) Utilization() float64 { return u.Load / u.Capacity }
+
+// Strain returns the utilization divided by MaxUtilization. A plan is insufficient if any strain
+// exceeds 1.
+func (u Usage) Strain() float64 { return u.Utilization() / u.MaxUtilization }
+
+// SaturationFactor returns the multiple of the demand at which the resource reaches its full
+// capacity.
+func (u Usage) SaturationFactor() float64 {
+	if u.Load <= u.FixedLoad {
+		return math.Inf(1)
+	}
+	return max(0, u.Capacity-u.FixedLoad) / (u.Load - u.FixedLoad)
+}
+
+// SafeGrowthFactor returns the multiple of the demand at which the resource reaches MaxUtilization.
+func (u Usage) SafeGrowthFactor() float64 {
+	if u.Load <= u.FixedLoad {
+		return math.Inf(1)
+	}
+	return max(0, u.Capacity*u.MaxUtilization-u.FixedLoad) / (u.Load - u.FixedLoad)
+}
+
+// Usages returns the load that the demand puts on each of n brokers, for every required state and
+// resource.
+func (d *Demand) Usages(b *BrokerCapacity, n int) []Usage {
+	states := d.requiredStates()
+	all := make([]Usage, 0, 4*len(states)+2)
+	add := func(r Resource, s ClusterState, load, fixed, limit float64) {
+		most := r.maxUtilization(s)
+		if d.MaxUtilization > 0 && s == Healthy && r <= CPU {
+			most = min(most, d.MaxUtilization)
+		}
+		all = append(all, Usage{r, s, load, fixed, limit, most})
+	}
+	for _, s := range states {
+		t := d.Traffic(n, s)
+		if s == CatchingUp && b.pageCacheSeconds(t.DiskWrite) > d.ConsumerOutage.Seconds() {
+			t.DiskRead = 0
+		}
+		disk := float64(t.DiskWrite) + float64(t.DiskRead)*float64(b.DiskWriteRate)/float64(b.DiskReadRate)
+		add(NetworkIn, s, float64(t.In), 0, float64(b.NetworkRate))
+		add(NetworkOut, s, float64(t.Out), 0, float64(b.NetworkRate))
+		add(DiskThroughput, s, disk, 0, float64(b.DiskWriteRate))
+		add(CPU, s, b.BaselineCores+float64(t.In+t.Out)/1e6*b.CPUPerMB.Seconds(), b.BaselineCores, float64(b.Cores))
+	}
+	replicas := float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n)
+	add(PartitionCount, Healthy, replicas, replicas, float64(maxReplicasPerBroker(b.Cores)))
+	if b.DiskSize > 0 {
+		space, fixed := d.diskUsage(n)
+		add(DiskSpace, Healthy, space, fixed, float64(b.DiskSize))
+	}
+	return all
+}
+
+// pageCacheSeconds returns how many seconds of writes at the given rate fit in the page cache.
+func (b *BrokerCapacity) pageCacheSeconds(write unit.ByteRate) float64 {
+	return float64(b.PageCache) / float64(write)
+}
+
+// diskUsage returns the disk space that each of n brokers uses. It includes the broker's share of
+// all replicas and of files awaiting deletion, up to one extra segment per replica because the
+// active segment is never deleted (UnifiedLog.deleteOldSegments), and a share of a lost broker's
+// data if the plan tolerates that loss. fixed is the part used by the extra segments.
+func (d *Demand) diskUsage(n int) (bytes, fixed float64) {
+	fixed = float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n) * min(defaultSegmentBytes, float64(d.RetainedBytes)/float64(d.PartitionCountFor(n)))
+	bytes = float64(d.RetainedBytes+d.PendingDeleteBytes)*d.ReplicationFactor/float64(n) + fixed
+	if d.ToleratedFailure != Healthy && float64(n) > d.ReplicationFactor { // otherwise every surviving broker already has a replica
+		bytes, fixed = bytes*float64(n)/float64(n-1), fixed*float64(n)/float64(n-1)
+	}
+	return bytes, fixed
+}
+
+// RequiredDiskSize returns the disk size in bytes that each of n brokers needs, including headroom.
+func (d *Demand) RequiredDiskSize(n int) float64 {
+	bytes, _ := d.diskUsage(n)
+	return bytes / DiskSpace.maxUtilization(Healthy)
+}
+
+// MostStrained returns the usage with the highest strain.
+func MostStrained(uses []Usage) Usage {
+	most := uses[0]
+	for _, u := range uses[1:] {
+		if u.Strain() > most.Strain() {
+			most = u
+		}
+	}
+	return most
+}
+
+// FirstToSaturate returns the usage that first reaches full capacity as the demand grows. Volumes
+// are assumed to grow online up to their maximum. Catch-up and re-replication are ignored, because
+// they only become slower.
+func (p *Plan) FirstToSaturate(d *Demand) Usage {
+	b := p.capacityWithMaxVolume()
+	return FirstToSaturate(d.Usages(&b, p.Brokers))
+}
+
+// capacityWithMaxVolume returns the capacity of the plan's brokers with the largest and fastest
+// volume of their volume type.
+func (p *Plan) capacityWithMaxVolume() BrokerCapacity {
+	if v := p.Disk.Volume; v != nil {
+		return p.Machine.capacityWith(Disk{v, v.MaxSize, v.maxSustainedThroughput(v.MaxSize)})
+	}
+	return p.BrokerCapacity()
+}
+
+// FirstToSaturate returns the usage that first reaches full capacity as the demand on an unchanged
+// cluster grows.
+func FirstToSaturate(uses []Usage) Usage { return minUsageBy(uses, Usage.SaturationFactor) }
+
+// SafeGrowthFactor returns the highest multiple of the demand that the plan can handle if its
+// volumes are enlarged.
+func (p *Plan) SafeGrowthFactor(d *Demand) float64 {
+	b, least := p.capacityWithMaxVolume(), math.Inf(1)
+	for _, u := range d.Usages(&b, p.Brokers) {
+		least = min(least, u.SafeGrowthFactor())
+	}
+	return least
+}
+
+// FirstToExceedTarget returns the usage that first reaches its MaxUtilization as the demand grows.
+func FirstToExceedTarget(uses []Usage) Usage { return minUsageBy(uses, Usage.SafeGrowthFactor) }
+
+func minUsageBy(uses []Usage, factor func(Usage) float64) Usage {
+	least := uses[0]
+	for _, u := range uses[1:] {
+		if u.isHardLimit() && factor(u) < factor(least) {
+			least = u
+		}
+	}
+	return least
+}
+
+// saturationFactor returns the multiple of the demand at which resource r reaches full capacity in
+// any state.
+func (r Resource) saturationFactor(uses []Usage) float64 {
+	least := math.Inf(1)
+	for _, u := range uses {
+		if u.Resource == r {
+			least = min(least, u.SaturationFactor())
+		}
+	}
+	return least
+}

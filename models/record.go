@@ -1,0 +1,91 @@
+package models
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/models/years"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// ErrNoIncident is returned when a run of the flow model has no broker fault, and therefore no
+// incident to inspect.
+var ErrNoIncident = errors.New("it breaks no broker, so there is no incident to look into")
+
+// RecordEvents reruns the replication of spec with the given zero-based number and returns its
+// event log. The result is the same as in Simulate. For the flow model, it records the first
+// incident that the replication drew.
+func RecordEvents(ctx context.Context, spec *scenario.Spec, options Options, number int) (*eventlog.Log, result.Replication, error) {
+	name, err := ChooseModel(spec, options.Plane)
+	if err != nil {
+		return nil, result.Replication{}, err
+	}
+	replay := &impact.Replay{Spec: spec, NamedSpec: spec, Number: number}
+	if name == "flow" {
+		if replay, err = firstDrawnIncident(ctx, spec, options, number); err != nil {
+			return nil, result.Replication{}, err
+		}
+	}
+	log, replication, err := recordReplay(ctx, replay)
+	if log != nil {
+		log.Replication = number
+	}
+	return log, replication, err
+}
+
+func recordReplay(ctx context.Context, replay *impact.Replay) (*eventlog.Log, result.Replication, error) {
+	batchModel, err := batch.New(replay.Spec)
+	if err != nil {
+		return nil, result.Replication{}, err
+	}
+	replication, log, err := batchModel.NewRunner().Record(ctx, replay.Number)
+	if log != nil && replay.NamedSpec != replay.Spec {
+		log.Spec = replay.NamedSpec
+		for i := range log.Partitions { // the partitions still carry the reduced scenario's topic name
+			if p := &log.Partitions[i]; !p.Internal {
+				p.Name = replay.NamedSpec.Topics[p.Topic].Name + strings.TrimPrefix(p.Name, replay.Spec.Topics[p.Topic].Name)
+			}
+		}
+	}
+	return log, replication, err
+}
+
+// A Cause describes a class of incidents and their expected number per run.
+type Cause struct {
+	Description string
+	Frequency   float64
+}
+
+// A YearStudy gives access to the incidents behind a result of the yearly model.
+type YearStudy struct{ study *years.Study }
+
+// RecordIncident returns the event log of a typical incident of the class that contributes most to
+// a metric, along with that class. The log is nil if no class contributes.
+func (y *YearStudy) RecordIncident(ctx context.Context, metric string) (*eventlog.Log, Cause, error) {
+	replay, err := y.study.Replay(ctx, metric)
+	if err != nil || replay == nil {
+		return nil, Cause{}, err
+	}
+	log, _, err := recordReplay(ctx, replay.Replay)
+	return log, Cause{replay.Cause, replay.Frequency}, err
+}
+
+// firstDrawnIncident returns the replay of the first incident that a run of the flow model sampled.
+func firstDrawnIncident(ctx context.Context, spec *scenario.Spec, options Options, number int) (*impact.Replay, error) {
+	sampler := newSampler(spec, options)
+	drawn, err := flow.New(spec).NewRunner(sampler).FirstIncident(ctx, number)
+	switch {
+	case err != nil:
+		return nil, err
+	case drawn == nil:
+		return nil, fmt.Errorf("%s: %w", spec.Name, ErrNoIncident)
+	}
+	return sampler.Replay(ctx, drawn.Incident, drawn.Draw)
+}

@@ -1,0 +1,47 @@
+package models
+
+import (
+	"context"
+
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Rerun runs only the replication of spec with the given zero-based number, and returns a result of
+// that one run. The run is identical to the one in Simulate. The flow model simulates only the
+// incidents that this run draws.
+func Rerun(ctx context.Context, spec *scenario.Spec, options Options, number int) (*result.Set, error) {
+	name, err := ChooseModel(spec, options.Plane)
+	if err != nil {
+		return nil, err
+	}
+	prepared, err := prepareModel(spec, name, options)
+	if err != nil {
+		return nil, err
+	}
+	builder := result.NewBuilder(newHeader(spec, name, options, prepared.grid))
+	if err := runReplications(ctx, prepared, number, number+1, options, builder.Add); err != nil {
+		return nil, err
+	}
+	return builder.Set(), nil
+}
+
+// RerunCounts is a faster Rerun. The flow model omits the time series, the broker load, and the
+// baseline latency and lag of clients. The record counts are the same as in Rerun.
+func RerunCounts(ctx context.Context, spec *scenario.Spec, options Options, number int) (*result.Set, error) {
+	name, err := ChooseModel(spec, options.Plane)
+	if err != nil || name != "flow" {
+		return Rerun(ctx, spec, options, number)
+	}
+	flowModel := flow.New(spec)
+	counts, err := flowModel.NewRunner(newSampler(spec, options)).Tally(ctx, number)
+	if err != nil {
+		return nil, err
+	}
+	builder := result.NewBuilder(newHeader(spec, name, options, flowModel.Grid()))
+	if err := builder.Add(result.Replication{Index: number, Observations: counts.Observations()}); err != nil {
+		return nil, err
+	}
+	return builder.Set(), nil
+}

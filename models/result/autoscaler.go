@@ -1,0 +1,58 @@
+package result
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// CollectDecisions merges the autoscaler records of a replication into one list sorted by time.
+// records is indexed like spec.Groups.
+func CollectDecisions(spec *scenario.Spec, records []autoscale.History) []Decision {
+	var out []Decision
+	for g, record := range records {
+		config := spec.Groups[g].Autoscaler
+		for _, e := range record {
+			metric, perMember := "", false
+			if config != nil {
+				metric = config.Metrics()[e.MetricIndex]
+				perMember = config.IsPerMember(metric)
+				if metric == "cpu" { // convert from a share of the pod's CPU request to a share of time spent busy
+					e.MetricValue /= config.CPUWhenBusy()
+				}
+			}
+			out = append(out, Decision{
+				At: e.At, Group: spec.Groups[g].Name, From: e.PreviousMembers, To: e.Members, Wanted: e.DesiredMembers,
+				Metric: metric, Saw: e.MetricValue, Each: perMember, Held: e.LimitedBy.String(), Concurrency: spec.Groups[g].Concurrency,
+			})
+		}
+	}
+	slices.SortStableFunc(out, func(a, b Decision) int { return cmp.Compare(a.At, b.At) })
+	return out
+}
+
+// KEDAStuckWarnings returns a warning for each consumer group that KEDA kept at fewer members than
+// partitions for longer than the HPA's scale-down stabilization window. decisions belong to one
+// replication, which ended at end.
+func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []string) {
+	var warnedGroups []string
+	for i := range decisions {
+		d, until := &decisions[i], end
+		if d.Held != autoscale.NearPartitionCount.String() || slices.Contains(warnedGroups, d.Group) {
+			continue
+		}
+		if next := slices.IndexFunc(decisions[i+1:], func(e Decision) bool { return e.Group == d.Group }); next >= 0 {
+			until = decisions[i+1+next].At
+		}
+		if until-d.At > autoscale.DownscaleWindow {
+			warnedGroups = append(warnedGroups, d.Group)
+			messages = append(messages, fmt.Sprintf("KEDA kept group %s at %s however much waited: it asks for no more members than there are partitions, and the last ones are within the tolerance of its HPA, "+
+				"which is 10 %% if nothing else is said; write ensureEvenDistributionOfPartitions: \"true\" in its trigger, or a smaller tolerance in its scaleUp", d.Group, d.DescribeSize(d.To, d.To)))
+		}
+	}
+	return messages
+}

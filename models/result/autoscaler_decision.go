@@ -1,0 +1,127 @@
+package result
+
+import (
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A Decision is one scaling decision by the autoscaler of a consumer group. A replication lists
+// only the decisions that differ from the previous one.
+type Decision struct {
+	At       time.Duration // time since the start of the run
+	Group    string
+	From, To int     // requested pod count before and after the decision
+	Wanted   int     // pod count that the metric alone calls for, before limits apply
+	Metric   string  // the scaling metric, by its name in the scenario; "" if there is none
+	Saw      float64 // observed value of Metric, in base units; NaN if unavailable
+	Each     bool    // whether Saw is per member rather than for the whole group
+	Held     string  // short name of the limit that prevented scaling to Wanted; "" if none did
+	// Concurrency is the number of consumers in each pod; 0 means 1.
+	Concurrency int
+}
+
+// DescribeSize formats a range of group sizes in the decision's unit, as in "8 pods (24
+// consumers)".
+func (d *Decision) DescribeSize(low, high int) string {
+	return scenario.FormatGroupSize(low, high, d.Concurrency)
+}
+
+// Unit returns what the autoscaler counts: "member" or "pod".
+func (d *Decision) Unit() string {
+	if d.Concurrency > 1 {
+		return "pod"
+	}
+	return "member"
+}
+
+type fileDecision struct {
+	At          Figure `json:"at"`
+	Group       string `json:"group"`
+	From        int    `json:"from"`
+	To          int    `json:"to"`
+	Wanted      int    `json:"wanted"`
+	MetricValue Figure `json:"saw"`
+	PerMember   bool   `json:"each"`
+	Metric      string `json:"metric"`
+	LimitReason string `json:"held"`
+
+	Concurrency int `json:"concurrency,omitempty"`
+}
+
+func (d *Decision) toFile() fileDecision {
+	return fileDecision{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency}
+}
+
+func (f *fileSet) decodeDecisions(errs *decodeErrors) []Decision {
+	var out []Decision
+	for i := range f.Decisions {
+		in := &f.Decisions[i]
+		if !(in.At >= 0) || in.From < 0 || in.To < 0 {
+			errs.addf("decisions: number %d, at %v, goes from %d members to %d", i+1, in.At, in.From, in.To)
+		}
+		out = append(out, Decision{
+			At: secondsToDuration(in.At), Group: in.Group, From: in.From, To: in.To, Wanted: in.Wanted,
+			Saw: float64(in.MetricValue), Each: in.PerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.Concurrency,
+		})
+	}
+	return out
+}
+
+// DescribeMetric describes the metric value that the autoscaler observed, with its unit. It returns
+// "" if the autoscaler has no metric or the value was unavailable.
+func (d *Decision) DescribeMetric() string {
+	if math.IsNaN(d.Saw) || d.Held == "no metric" {
+		return ""
+	}
+	var text string
+	switch d.Metric {
+	case "max_lag":
+		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records in the worst partition"
+	case "average_lag":
+		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records in a partition on average"
+	case "lag", "total_lag":
+		text = "a lag of " + FormatNumber(math.Round(d.Saw)) + " records"
+	case "lag_time":
+		return "a lag of " + FormatQuantity(d.Saw, "s")
+	case "records_per_second":
+		text = FormatNumber(math.Round(d.Saw)) + " records/s"
+	case "cpu":
+		return FormatPercent(math.Round(1000*d.Saw)/1000) + " of a " + d.Unit() + "'s time in use"
+	default:
+		return ""
+	}
+	if d.Each {
+		text += " a " + d.Unit()
+	}
+	return text
+}
+
+// DescribeLimit explains why the autoscaler did not scale to the desired size. It returns "" if
+// nothing limited it.
+func (d *Decision) DescribeLimit() string {
+	switch d.Held {
+	case "tolerance":
+		return "near enough to its target"
+	case "cool-down":
+		return "cool-down after the last change"
+	case "stabilization":
+		return "what it wanted before still counted"
+	case "policy":
+		return "no more at a time, by its policy"
+	case "minimum":
+		return "its minimum"
+	case "maximum":
+		return "its maximum"
+	case "partitions":
+		return "no partition for another member"
+	case "tolerance of KEDA's HPA":
+		return "the HPA's tolerance, as KEDA asks for no more members than partitions"
+	case "waiting":
+		return "waited for more points, or for members to start"
+	case "no metric":
+		return "nothing to see"
+	}
+	return d.Held
+}

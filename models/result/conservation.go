@@ -1,0 +1,62 @@
+package result
+
+import (
+	"fmt"
+	"math"
+	"strings"
+)
+
+// CheckConservation returns an error unless every record of the replication has exactly one
+// outcome: generated = delivered + Σ lost.* + in_flight_at_end (docs/contract.md). All of these
+// counts must be present and be integers, which float64 adds exactly below 2⁵³.
+func CheckConservation(r Replication) error {
+	generated, err := r.lookupCount(recordsGenerated)
+	if err != nil {
+		return err
+	}
+	outcomes := append([]string{recordsDelivered}, LostNames()...)
+	outcomes = append(outcomes, recordsInFlight)
+	sum := 0.0
+	parts := make([]string, 0, len(outcomes))
+	for _, name := range outcomes {
+		n, err := r.lookupCount(name)
+		if err != nil {
+			return err
+		}
+		sum += n
+		if n != 0 {
+			parts = append(parts, fmt.Sprintf("%s %.0f", name, n))
+		}
+	}
+	if sum != generated {
+		return fmt.Errorf("replication %d does not conserve records: %.0f generated, %.0f accounted for (%s)",
+			r.Index, generated, sum, strings.Join(parts, ", "))
+	}
+	return nil
+}
+
+// lookupCount returns the value of the named count, or an error if it is missing, unobserved or
+// invalid.
+func (r *Replication) lookupCount(name string) (float64, error) {
+	for i := range r.Observations {
+		o := &r.Observations[i]
+		if o.Name != name {
+			continue
+		}
+		if !o.Observed {
+			return 0, fmt.Errorf("replication %d did not observe %s, which every run has", r.Index, name)
+		}
+		if !isCount(o.Value) {
+			return 0, fmt.Errorf("replication %d: %s is %v, not a whole number from 0 to 2^53", r.Index, name, o.Value)
+		}
+		return o.Value, nil
+	}
+	return 0, fmt.Errorf("replication %d has no %s", r.Index, name)
+}
+
+// isCount reports whether v is a non-negative integer that float64 represents exactly.
+func isCount(v float64) bool { return v >= 0 && v <= 1<<53 && v == math.Trunc(v) }
+
+// TooManyInFlight reports whether more than 1 % of all requests are still in flight, which is more
+// than is normal at the end of a run.
+func TooManyInFlight(inFlight, total float64) bool { return inFlight > total/100 }

@@ -1,0 +1,121 @@
+package eventlog
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Entities lists the brokers, controllers, partitions and clients of a replication. Nodes are
+// numbered from 0 in this order: brokers, dedicated controllers, producer instances, group members.
+// Events identify a producer or a member by its index in Producers or Members instead.
+type Entities struct {
+	BrokerCount     int32
+	ControllerCount int32 // number of dedicated controllers
+	Partitions      []Partition
+	Producers       []Producer // one entry per producer instance
+	Members         []Member
+}
+
+// A Partition describes one partition of a topic.
+type Partition struct {
+	Name         string // topic name and partition number, such as events-0
+	Topic        int32  // index into Spec.Topics; a larger value denotes __consumer_offsets
+	Internal     bool
+	Replicas     []int32        // broker indices (from 0), in assignment order
+	InitialState PartitionState // state before the first event
+
+	RetrySourceTopic *scenario.Topic // for a partition of a retry topic, the topic whose settings it inherits; otherwise nil
+}
+
+// A Producer is one instance of a producer.
+type Producer struct {
+	SpecIndex   int32 // index into Spec.Producers
+	Instance    int32 // instance number, from 0
+	IsForwarder bool  // whether the producer forwards the records that a group member consumes
+}
+
+// A Member is one member of a consumer group.
+type Member struct {
+	Group  int32 // index into Spec.Groups
+	Number int32 // position within the group, from 0
+}
+
+// ProducerNode returns the node number of producer instance i.
+func (e *Entities) ProducerNode(i int32) int32 { return e.BrokerCount + e.ControllerCount + i }
+
+// MemberNode returns the node number of group member i.
+func (e *Entities) MemberNode(i int32) int32 { return e.ProducerNode(int32(len(e.Producers))) + i }
+
+// ProducerName returns the display name of producer instance i.
+func (l *Log) ProducerName(i int32) string {
+	p := &l.Producers[i]
+	spec := &l.Spec.Producers[p.SpecIndex]
+	if spec.Instances == 1 {
+		return "producer " + spec.Name
+	}
+	return fmt.Sprintf("producer %s (instance %d)", spec.Name, p.Instance+1)
+}
+
+// MemberName returns the display name of group member i.
+func (l *Log) MemberName(i int32) string {
+	m := &l.Members[i]
+	return fmt.Sprintf("member %d of %s", m.Number+1, l.Spec.Groups[m.Group].Name)
+}
+
+// NodeName returns the display name of node n.
+func (l *Log) NodeName(n int32) string {
+	switch {
+	case n < 0:
+		return "nobody"
+	case n < l.BrokerCount:
+		return fmt.Sprintf("broker %d", n+1)
+	case n < l.ProducerNode(0):
+		return fmt.Sprintf("controller %d", 101+n-l.BrokerCount)
+	case n < l.MemberNode(0):
+		return l.ProducerName(n - l.ProducerNode(0))
+	default:
+		return l.MemberName(n - l.MemberNode(0))
+	}
+}
+
+// FormatBrokers lists the brokers in a bit set of the partition's replicas, as in "1, 2".
+func (p *Partition) FormatBrokers(set uint32) string {
+	var names []string
+	for i, b := range p.Replicas {
+		if set&(1<<uint(i)) != 0 {
+			names = append(names, fmt.Sprint(b+1))
+		}
+	}
+	if len(names) == 0 {
+		return "none"
+	}
+	return strings.Join(names, ", ")
+}
+
+// SetContains reports whether broker b is in a bit set of the partition's replicas.
+func (p *Partition) SetContains(set uint32, b int32) bool {
+	for i, r := range p.Replicas {
+		if r == b {
+			return set&(1<<uint(i)) != 0
+		}
+	}
+	return false
+}
+
+// StateAt returns the state of partition p in the controller's metadata at the given time.
+func (l *Log) StateAt(p int32, at time.Duration) PartitionState {
+	state := l.Partitions[p].InitialState
+	for i := range l.PartitionChanges {
+		e := &l.PartitionChanges[i]
+		if e.At > at {
+			break
+		}
+		if e.Partition == p {
+			state = e.After
+		}
+	}
+	return state
+}

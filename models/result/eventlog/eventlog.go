@@ -1,0 +1,486 @@
+// Package eventlog holds the events of one replication. Traces and root cause explanations are
+// built from them. The model that runs the replication records the events; this package contains no
+// simulation logic.
+package eventlog
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// None is the index that denotes no node, batch or broker.
+const None int32 = -1
+
+// A Log holds the events of one replication. Every list is in chronological order. Times are
+// relative to the scenario's time 0, so earlier events have negative times.
+type Log struct {
+	Spec        *scenario.Spec
+	Replication int
+	End         time.Duration // when the replication ended
+	Incomplete  bool          // the recorder reached its size limit, so some traffic events are missing
+
+	Entities
+
+	Records []Record // indexed by record ID, which is in order of creation
+	Batches []Batch
+	Stalls  []Stall // the longest stall of each partition, indexed by partition
+
+	Sends              []Send
+	ProduceResponses   []ProduceResponse
+	BatchCompletions   []BatchCompletion
+	Disconnects        []Disconnect
+	Throttles          []Throttle
+	Drops              []Drop
+	Appends            []Append
+	SequenceGaps       []SequenceGap
+	FollowerAppends    []FollowerAppend
+	HighWatermarks     []HighWatermark
+	Truncations        []Truncation
+	RetentionDeletions []RetentionDeletion
+	Fetches            []Fetch
+	Polls              []Poll
+	PollEnds           []PollEnd
+	ProcessedRecords   []ProcessedRecord
+	ProcessingFailures []ProcessingFailure
+	Commits            []Commit
+	PositionChanges    []PositionChange
+	OwnershipChanges   []OwnershipChange
+
+	Faults              []Fault
+	ProcessEvents       []ProcessEvent
+	Fencings            []Fencing
+	BrokerChanges       []BrokerChange
+	PartitionChanges    []PartitionChange // every committed change of a partition's metadata
+	RoleChanges         []RoleChange
+	ControllerChanges   []ControllerChange
+	Groups              []GroupState
+	ServiceSaturations  []ServiceSaturation
+	TransactionTimeouts []TransactionTimeout
+	FullDisks           []FullDisk
+}
+
+// A FullDisk records that a broker halted because its disk was full.
+type FullDisk struct {
+	At     time.Duration
+	Broker int32
+}
+
+// A TransactionTimeout records that a coordinator aborted a transaction that exceeded
+// transaction.timeout.ms.
+type TransactionTimeout struct {
+	At       time.Duration
+	Producer int32 // index into Entities.Producers
+	Epoch    int32 // the producer epoch of the transaction
+}
+
+// A Throttle records a response that tells a client to stop sending to its broker for some time.
+type Throttle struct {
+	At, Duration time.Duration
+	Quota        string // identifies the quota that was exceeded
+}
+
+// A ServiceSaturation is a period in which a service had no free thread. Services are sampled every
+// 50 ms.
+type ServiceSaturation struct {
+	From, To       time.Duration
+	Service        int32 // index into Spec.Services
+	BlockedOn      int32 // service that the threads were waiting for at the start; None if they were not waiting for one
+	Instance       int32 // instance of BlockedOn (from 0) that most threads were waiting for; None if no single one stands out
+	BlockedOnKafka bool  // whether the threads were waiting for Kafka
+}
+
+// A Record is one record that an application generated.
+type Record struct {
+	At                  time.Duration
+	Producer            int32 // index into Entities.Producers
+	Batch               int32 // index into Log.Batches; None if the record was never batched
+	Index               int32 // position within the batch
+	LostForwardedRecord int32 // ID of the forwarded copy whose loss determined this record's Outcome; 0 if none
+	Outcome             RecordOutcome
+}
+
+// RecordOutcome is the final status of a record in the ledger.
+type RecordOutcome uint8
+
+// The values of RecordOutcome. The zero value means that the outcome was not determined.
+const (
+	Unsettled RecordOutcome = iota
+	Delivered
+	InFlight
+	LostAcked
+	LostBuffer
+	LostExpired
+	LostUnconfirmed
+	LostClientCrash
+	LostRetention
+	LostSkipped
+)
+
+// LossOutcomes returns the outcomes that count as losses, in ledger order.
+func LossOutcomes() []RecordOutcome {
+	return []RecordOutcome{LostAcked, LostBuffer, LostExpired, LostUnconfirmed, LostClientCrash, LostRetention, LostSkipped}
+}
+
+// Metric returns the name of the metric that counts records with this outcome, or "" if there is
+// none.
+func (o RecordOutcome) Metric() string {
+	switch o {
+	case Delivered:
+		return "records.delivered"
+	case InFlight:
+		return "records.in_flight_at_end"
+	case LostAcked:
+		return "records.lost.acked"
+	case LostBuffer:
+		return "records.lost.buffer"
+	case LostExpired:
+		return "records.lost.expired"
+	case LostUnconfirmed:
+		return "records.lost.unconfirmed"
+	case LostClientCrash:
+		return "records.lost.client_crash"
+	case LostRetention:
+		return "records.lost.retention"
+	case LostSkipped:
+		return "records.lost.skipped"
+	case Unsettled:
+	}
+	return ""
+}
+
+// A Batch is the final state of one batch of records or of offset commits.
+type Batch struct {
+	FirstRecord, Count int32 // ID of the first record (-1 for offset commits), and the number of records
+	Bytes              int32
+	Producer           int32 // index into Entities.Producers; None for a group's offset commits
+	Partition          int32
+	AppendCount        int32 // number of times that a leader appended the batch
+	FinalLogCount      int32 // number of copies of the batch in the authoritative log at the end of the run
+	TransactionEpoch   int32 // producer epoch of the batch's transaction
+	Acked              bool  // the producer reported success
+	DeletedByRetention bool
+	Aborted            bool // the batch's transaction was aborted
+	TimedOut           bool // the batch's transaction was aborted while the producer was still running
+}
+
+// A Stall is the longest period in which a partition acknowledged nothing while a record was
+// waiting. From equals To if there was no stall.
+type Stall struct{ From, To time.Duration }
+
+// A Send records that a producer passed a batch to its connection.
+type Send struct {
+	At                      time.Duration
+	Producer, Broker, Batch int32
+}
+
+// A ProduceResponse records that a producer learned the result of a batch it had sent. Error is
+// Kafka's name for the error, or "" on success.
+type ProduceResponse struct {
+	At                      time.Duration
+	Producer, Broker, Batch int32
+	Error                   string
+}
+
+// A BatchCompletion records that a producer finished with a batch, successfully or not.
+type BatchCompletion struct {
+	At      time.Duration
+	Batch   int32
+	Outcome ProduceOutcome
+}
+
+// ProduceOutcome is the final result of a batch or a record from the producer's point of view.
+type ProduceOutcome uint8
+
+// The values of ProduceOutcome.
+const (
+	_ ProduceOutcome = iota
+	Acked
+	Expired
+	RetriesExhausted
+	Fatal
+	BufferFull
+	NoMetadata
+	TooLarge
+	Crashed
+	Split // the batch was split, and its records continue in smaller batches
+)
+
+// A Disconnect records that a producer's connection to a broker was closed. TimedOut is true if the
+// producer closed it because it had received nothing for too long.
+type Disconnect struct {
+	At               time.Duration
+	Producer, Broker int32
+	TimedOut         bool
+}
+
+// A Drop records that a producer discarded a record before adding it to a batch.
+type Drop struct {
+	At               time.Duration
+	Producer, Record int32
+	Reason           ProduceOutcome
+	BufferedRecords  int32 // number of records in the producer's buffer
+	BufferedBytes    int64 // size of the records in the producer's buffer
+}
+
+// An Append records that a leader appended a batch to its log at BaseOffset.
+type Append struct {
+	At                       time.Duration
+	Broker, Partition, Batch int32
+	Epoch                    int32
+	BaseOffset               int64
+}
+
+// A SequenceGap records that a leader is about to append a batch from an idempotent producer for
+// which it has no state, although the batch is not the producer's first for the partition. From
+// then on, the leader rejects earlier batches that are still in flight.
+type SequenceGap struct {
+	At                       time.Duration
+	Broker, Partition, Batch int32
+}
+
+// A FollowerAppend records that a follower replicated the offsets [BaseOffset, EndOffset) from a
+// leader.
+type FollowerAppend struct {
+	At                        time.Duration
+	Broker, Leader, Partition int32
+	BaseOffset, EndOffset     int64
+}
+
+// A HighWatermark records that a leader's high watermark advanced to an offset.
+type HighWatermark struct {
+	At                time.Duration
+	Broker, Partition int32
+	Offset            int64
+}
+
+// A Truncation records that a replica lost the offsets [From, To) at the end of its log.
+type Truncation struct {
+	At                time.Duration
+	Broker, Partition int32
+	Reason            TruncationReason
+	From, To          int64
+}
+
+// TruncationReason is the reason why a replica lost the end of its log.
+type TruncationReason uint8
+
+// The values of TruncationReason.
+const (
+	_                  TruncationReason = iota
+	DivergedFromLeader                  // the leader had different records at those offsets, or none
+	UnsyncedDataLost                    // the machine was lost before the data was flushed to disk
+	DisksLost                           // the broker's disks were lost
+)
+
+// A RetentionDeletion records that retention deleted the offsets [From, To) at the start of a log.
+type RetentionDeletion struct {
+	At                time.Duration
+	Broker, Partition int32
+	From, To          int64
+}
+
+// A Fetch records that a group member fetched the offsets [From, To) from a broker.
+type Fetch struct {
+	At                        time.Duration
+	Member, Broker, Partition int32
+	From, To                  int64
+}
+
+// A Poll records that a poll returned the offsets [From, To) to a member's application.
+type Poll struct {
+	At                time.Duration
+	Member, Partition int32
+	From, To          int64
+}
+
+// A PollEnd records that a member's application finished processing its polled records, or
+// terminated.
+type PollEnd struct {
+	At     time.Duration
+	Member int32
+}
+
+// A ProcessedRecord records that a consumer group's application processed a record.
+type ProcessedRecord struct {
+	At                        time.Duration
+	Member, Record, Partition int32
+	Offset                    int64
+	IsDuplicate               bool // the group had already processed this record
+}
+
+// A ProcessingFailure describes a record whose processing failed one or more times. Member is the
+// member that made the last attempt.
+type ProcessingFailure struct {
+	First, Last               time.Duration
+	Member, Record, Partition int32
+	Offset                    int64
+	Attempts                  int
+}
+
+// A Commit records an attempt to commit a group's offset. Error is "" on success.
+type Commit struct {
+	At                       time.Duration
+	Group, Member, Partition int32
+	Offset                   int64
+	Error                    string
+}
+
+// A PositionChange records that a group member started to read a partition at an offset.
+type PositionChange struct {
+	At                time.Duration
+	Member, Partition int32
+	Offset            int64
+	Source            PositionSource
+}
+
+// PositionSource indicates how a consumer chose its position in a partition.
+type PositionSource uint8
+
+// The values of PositionSource.
+const (
+	_              PositionSource = iota
+	FromCommit                    // the group's committed offset
+	FromReset                     // auto.offset.reset, because the committed offset is missing or out of range
+	FromEarliest                  // the log start offset, chosen by auto.offset.reset
+	FromLatest                    // the high watermark, chosen by auto.offset.reset
+	FromTruncation                // the offset at which the log was truncated
+	FromLogStart                  // the log start offset, where franz-go resumes after retention deleted its position
+	FromDuration                  // the first record that is recent enough, chosen by auto.offset.reset
+	FromRewind                    // one minute before the last record read, where franz-go resumes if it cannot determine what was lost
+)
+
+// An OwnershipChange records that a partition was assigned to a group member or revoked from it.
+type OwnershipChange struct {
+	At                time.Duration
+	Member, Partition int32
+	Owns              bool
+}
+
+// A Fault records the start or the end of one of the scenario's faults on one node. Node is None if
+// the fault targets network links or a topic.
+type Fault struct {
+	At      time.Duration
+	Index   int32 // index into Spec.Faults
+	Node    int32
+	IsStart bool
+	// Sides holds the nodes on the two sides of a network fault, in ascending order. A side that
+	// contains every client also lists AllClients.
+	Sides [2][]int32
+}
+
+// AllClients represents all clients together in Fault.Sides.
+const AllClients int32 = -2
+
+// AffectsLink reports whether a network fault affects the link between two nodes. Either node may
+// be AllClients.
+func (f *Fault) AffectsLink(a, b int32) bool {
+	has := func(side int, node int32) bool {
+		_, found := slices.BinarySearch(f.Sides[side], node)
+		return found
+	}
+	return has(0, a) && has(1, b) || has(0, b) && has(1, a)
+}
+
+// A ProcessEvent records a lifecycle change of a broker, controller or client process.
+type ProcessEvent struct {
+	At   time.Duration
+	Node int32
+	Kind ProcessEventKind
+}
+
+// ProcessEventKind is the type of a process lifecycle change.
+type ProcessEventKind uint8
+
+// The values of ProcessEventKind.
+const (
+	_           ProcessEventKind = iota
+	Killed                       // the process was killed, but its page cache survives
+	MachineLost                  // the process died together with its machine
+	Stopping                     // a graceful shutdown began
+	Exited                       // a graceful shutdown finished
+	Started                      // the process began its startup
+	Serving                      // the broker accepts requests again
+	Paused
+	Resumed
+)
+
+// A Fencing records the controller's decision to fence a broker whose session has timed out.
+type Fencing struct {
+	At            time.Duration
+	Broker        int32
+	LastHeartbeat time.Duration // time of the broker's last heartbeat, or when the controller became active
+}
+
+// A BrokerChange is a committed metadata record that changes a broker's registration.
+type BrokerChange struct {
+	At     time.Duration
+	Broker int32
+	Kind   BrokerChangeKind
+}
+
+// BrokerChangeKind is the type of a change to a broker's registration.
+type BrokerChangeKind uint8
+
+// The values of BrokerChangeKind.
+const (
+	_ BrokerChangeKind = iota
+	Registered
+	Fenced
+	Unfenced
+	InControlledShutdown
+)
+
+// A PartitionChange is a committed change to a partition's state in the controller's metadata.
+type PartitionChange struct {
+	At            time.Duration
+	Partition     int32
+	Before, After PartitionState
+	Kind          ElectionKind
+}
+
+// A PartitionState is the controller's metadata for a partition. ISR and ELR are bit sets indexed
+// by position in Partition.Replicas.
+type PartitionState struct {
+	Leader   int32 // broker index (from 0), or None if there is no leader
+	Epoch    int32
+	ISR, ELR uint32
+}
+
+// ElectionKind indicates how a partition leader was elected.
+type ElectionKind uint8
+
+// The values of ElectionKind. The zero value means that no election took place.
+const (
+	NoElection ElectionKind = iota
+	CleanElection
+	PreferredElection
+	UncleanElection
+	LastKnownLeader
+)
+
+// A RoleChange records that a broker became the leader or a follower of a partition. LogEndOffset
+// is the end of its log at that time.
+type RoleChange struct {
+	At                time.Duration
+	Broker, Partition int32
+	IsLeader          bool
+	Epoch             int32
+	LogEndOffset      int64
+}
+
+// A ControllerChange records that a node became the active controller. Node is None if there is no
+// active controller.
+type ControllerChange struct {
+	At   time.Duration
+	Node int32
+}
+
+// A GroupState records that a consumer group entered a new state on its coordinator.
+type GroupState struct {
+	At         time.Duration
+	Group      int32
+	State      string // Kafka's name for the group state
+	Generation int32
+}

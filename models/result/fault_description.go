@@ -1,0 +1,107 @@
+package result
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Describe returns the fault as a clause. For example, it turns "broker pause: leader of events-0"
+// into "the leader of events-0 was paused".
+func (f *Fault) Describe() string {
+	kind, target, _ := strings.Cut(f.Words, ": ")
+	subject, verb := target, " was "
+	switch first, _, _ := strings.Cut(target, " "); first {
+	case "leader", "follower", "active", "node":
+		subject = "the " + target
+	case "members":
+		subject, verb = "the "+target, " were "
+	case "random":
+		subject = "a random broker"
+	case "each":
+		subject, verb = "all brokers", " were "
+	case "clients":
+		subject, verb = "all "+target, " were "
+	}
+	if participle, ok := passiveVerbs()[kind]; ok {
+		return subject + verb + participle
+	}
+	switch kind {
+	case "disk loss":
+		return "the disks of " + subject + " were lost"
+	case "partition":
+		return describeNetworkPartition(target)
+	case "slow disk":
+		return "the disk of " + subject + " was slow"
+	case "rolling restart":
+		return "a rolling restart of " + subject
+	case "slow downstream":
+		return "processing slowed down in " + subject
+	case "service errors":
+		return subject + " answered with errors"
+	case "network delay":
+		return "messages " + describeLink(subject) + " were delayed"
+	case "network loss":
+		return "packets " + describeLink(subject) + " were lost"
+	}
+	return cmp.Or(describeOperation(kind, subject, target), f.Words)
+}
+
+// describeOperation describes a fault that is an administrative operation, such as a reassignment.
+// It returns "" for other kinds of faults.
+func describeOperation(kind, subject, target string) string {
+	switch kind {
+	case "config change":
+		return "settings changed: " + target
+	case "add partitions":
+		return "partitions were added: " + target
+	case "reassign":
+		return "a reassignment of " + joinLastWithAnd(target)
+	case "add brokers":
+		return "the addition of " + joinLastWithAnd(target)
+	case "group switch":
+		return subject + " moved to another cluster"
+	case "remove broker":
+		return "the removal of " + subject
+	case "evacuation":
+		return "the load moved from " + target
+	}
+	return ""
+}
+
+// passiveVerbs maps each fault kind that can be described as "<target> was <participle>" to that
+// participle.
+func passiveVerbs() map[string]string {
+	return map[string]string{
+		"broker crash": "killed", "controller crash": "killed", "consumer crash": "killed", "producer crash": "killed", "service crash": "killed",
+		"broker pause": "paused", "consumer pause": "paused", "broker stop": "stopped", "consumer stop": "stopped",
+		"machine loss": "lost with its machine", "rack loss": "lost", "node loss": "lost", "service slow": "slow", "replace broker": "replaced",
+	}
+}
+
+// describeNetworkPartition describes a network partition whose target has the form "broker 1 from
+// broker 2, broker 3".
+func describeNetworkPartition(target string) string {
+	one, others, _ := strings.Cut(target, " from ")
+	verb := " was "
+	if strings.Contains(one, ", ") || one == "clients" || strings.HasPrefix(one, "members of ") {
+		verb = " were "
+	}
+	return joinLastWithAnd(one) + verb + "cut off from " + joinLastWithAnd(others)
+}
+
+// joinLastWithAnd replaces the last comma in a comma-separated list with "and".
+func joinLastWithAnd(list string) string {
+	if i := strings.LastIndex(list, ", "); i >= 0 {
+		return list[:i] + " and " + list[i+2:]
+	}
+	return list
+}
+
+// describeLink names the traffic that a network fault affects: that of one node, or that between
+// two sides.
+func describeLink(target string) string {
+	if one, other, hasTwoSides := strings.Cut(target, " from "); hasTwoSides {
+		return "between " + one + " and " + other
+	}
+	return "of " + target
+}

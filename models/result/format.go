@@ -1,0 +1,174 @@
+package result
+
+import (
+	"math"
+	"strconv"
+	"strings"
+)
+
+// FormatQuantity formats a value in base units for display. Durations use a suitable unit, numbers
+// from 1,000 up are rounded to integers with separators, and ratios close to 1 get enough digits to
+// show their distance from 1. Other values have at most 4 significant digits, so that the text does
+// not depend on CPU-specific rounding. NaN is formatted as "–".
+func FormatQuantity(value float64, unit string) string {
+	switch {
+	case math.IsNaN(value):
+		return "–"
+	case math.IsInf(value, 1):
+		return "∞"
+	case math.IsInf(value, -1):
+		return "-∞"
+	}
+	switch unit {
+	case "s":
+		return formatSeconds(value)
+	case "bytes":
+		return formatWithPrefix(value, 1024, []string{"B", "KiB", "MiB", "GiB", "TiB", "PiB"})
+	case "bytes/s":
+		return formatWithPrefix(value, 1000, []string{"B/s", "KB/s", "MB/s", "GB/s", "TB/s", "PB/s"})
+	case "ratio":
+		return FormatPercent(value)
+	case "member-seconds":
+		return FormatNumber(value) + " member-s"
+	case "node-seconds":
+		return FormatNumber(value) + " node-s"
+	}
+	return FormatNumber(value)
+}
+
+// Plural formats a count followed by a noun in the singular or plural, as in "1 run" or "1,000
+// runs".
+func Plural(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return FormatNumber(float64(n)) + " " + noun + "s"
+}
+
+// FormatNumber formats a number without a unit: as an integer with thousands separators from 1,000
+// up, and with 4 significant digits below that.
+func FormatNumber(value float64) string {
+	switch a := math.Abs(value); {
+	case a >= 1e15:
+		return strconv.FormatFloat(value, 'e', 3, 64)
+	case a >= 999.95:
+		return addThousandsSeparators(strconv.FormatFloat(value, 'f', 0, 64))
+	}
+	return formatSignificant(value)
+}
+
+// FormatPercent formats a share in [0, 1] as a percentage with 4 significant digits. Above 99 %, it
+// uses enough decimals to show 2 digits of the distance from 100 %. A share below 1e-5 is formatted
+// as a plain number with 2 digits, as in scenario files: 1e-06.
+func FormatPercent(share float64) string {
+	if a := math.Abs(share); a > 0 && a < 1e-5 {
+		return strconv.FormatFloat(share, 'g', 2, 64)
+	}
+	const roundingError = 1e-14 // error in float sums; no run has enough records for a real loss to be this small
+	if missing := 1 - share; missing > roundingError && missing < 0.01 {
+		digits := int(math.Ceil(-math.Log10(missing)))
+		return strconv.FormatFloat(100*share, 'f', max(digits-1, 0), 64) + " %"
+	}
+	return formatSignificant(100*share) + " %"
+}
+
+// formatSignificant formats a value with up to 4 significant digits and no trailing zeros.
+func formatSignificant(value float64) string {
+	if value == 0 {
+		return "0"
+	}
+	if a := math.Abs(value); a < 1e-4 {
+		return strconv.FormatFloat(value, 'e', 1, 64)
+	}
+	rounded, err := strconv.ParseFloat(strconv.FormatFloat(value, 'e', 3, 64), 64)
+	if err != nil {
+		return strconv.FormatFloat(value, 'g', 4, 64)
+	}
+	return strconv.FormatFloat(rounded, 'f', -1, 64)
+}
+
+// addThousandsSeparators inserts a comma between each group of three digits of an integer.
+func addThousandsSeparators(digits string) string {
+	sign := ""
+	if strings.HasPrefix(digits, "-") {
+		sign, digits = "-", digits[1:]
+	}
+	var b strings.Builder
+	for i, d := range digits {
+		if i > 0 && (len(digits)-i)%3 == 0 {
+			b.WriteByte(',')
+		}
+		b.WriteRune(d)
+	}
+	return sign + b.String()
+}
+
+// formatSeconds formats a duration in seconds using the unit that keeps the number readable.
+func formatSeconds(seconds float64) string {
+	steps := []struct {
+		below float64 // exclusive upper limit, in seconds
+		unit  float64
+		name  string
+	}{
+		{1e-6, 1e-9, "ns"},
+		{1e-3, 1e-6, "µs"},
+		{1, 1e-3, "ms"},
+		{300, 1, "s"},
+		{7200, 60, "min"},
+		{48 * 3600, 3600, "h"},
+		{math.Inf(1), 86400, "days"},
+	}
+	if seconds == 0 {
+		return "0 s"
+	}
+	for _, s := range steps {
+		// A value that would round up to the limit uses the next unit: 999.97 ms is formatted as 1
+		// s.
+		if math.Abs(seconds) < s.below*(1-5e-5) {
+			return FormatNumber(seconds/s.unit) + " " + s.name
+		}
+	}
+	return FormatNumber(seconds) + " s" // unreachable: the last step has no upper limit
+}
+
+// formatWithPrefix formats a value with the unit from names that keeps the number between 1 and
+// base.
+func formatWithPrefix(value, base float64, names []string) string {
+	i := 0
+	for i < len(names)-1 && math.Abs(value) >= base*(1-5e-5) {
+		value /= base
+		i++
+	}
+	return FormatNumber(value) + " " + names[i]
+}
+
+// FormatInterval formats an interval of values in base units. The unit appears once if it is the
+// same for both ends. It returns "" if both ends are unknown.
+func FormatInterval(i Interval, unit string) string {
+	switch {
+	case !i.Known():
+		return ""
+	case math.IsNaN(i.Low):
+		return "≤ " + FormatQuantity(i.High, unit)
+	case math.IsNaN(i.High):
+		return "≥ " + FormatQuantity(i.Low, unit)
+	}
+	low, high := FormatQuantity(i.Low, unit), FormatQuantity(i.High, unit)
+	figure, lowUnit, found := strings.Cut(low, " ")
+	if _, highUnit, _ := strings.Cut(high, " "); found && lowUnit == highUnit {
+		low = figure
+	}
+	return low + " … " + high
+}
+
+// FormatRange formats a range of values in base units. Equal ends are shown as a single value. Ends
+// that differ but would look the same are shown as that value ± half the width of the range.
+func FormatRange(low, high float64, unit string) string {
+	if low == high {
+		return FormatQuantity(low, unit)
+	}
+	if text := FormatQuantity(low, unit); text == FormatQuantity(high, unit) {
+		return text + " ± " + FormatQuantity((high-low)/2, unit)
+	}
+	return FormatInterval(Interval{Low: low, High: high}, unit)
+}

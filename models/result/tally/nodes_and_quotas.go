@@ -1,0 +1,47 @@
+package tally
+
+import "time"
+
+// addNodeMetrics adds the time that consumers waited for nodes and the node-seconds used, if any
+// group runs on a node pool.
+func (c *Counts) addNodeMetrics(l *observationList) {
+	var labelled observationList
+	longest := time.Duration(0)
+	for i := range c.Groups {
+		if g := &c.Spec.Groups[i]; g.Nodes != nil {
+			longest = max(longest, c.Groups[i].NodeWait)
+			labelled.addValue("nodes.wait", Label("group", g.Name), c.Groups[i].NodeWait.Seconds())
+			labelled.addValue("nodes.time", Label("group", g.Name), c.Groups[i].NodeSeconds)
+		}
+	}
+	if len(labelled.items) > 0 {
+		l.addValue("nodes.time", "", c.NodeSeconds)
+		l.addValue("nodes.wait", "", longest.Seconds())
+		l.items = append(l.items, labelled.items...)
+	}
+}
+
+// addQuotaMetrics adds the throttled time of each client that has a quota, and the maximum over
+// those clients.
+func (c *Counts) addQuotaMetrics(l *observationList) {
+	var labelled observationList
+	longest := time.Duration(0)
+	add := func(label string, throttled time.Duration) {
+		longest = max(longest, throttled)
+		labelled.addOptional("throttled.time", label, throttled.Seconds(), c.HasThrottledTimes)
+	}
+	for i := range c.Producers {
+		if p := &c.Spec.Producers[i]; p.Config.Quota.LimitsProducers() {
+			add(Label("producer", p.Name), c.Producers[i].ThrottledTime)
+		}
+	}
+	for i := range c.Groups {
+		if g := &c.Spec.Groups[i]; g.Config.Quota.LimitsConsumers() || g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
+			add(Label("group", g.Name), c.Groups[i].ThrottledTime)
+		}
+	}
+	if len(labelled.items) > 0 {
+		l.addOptional("throttled.time", "", longest.Seconds(), c.HasThrottledTimes)
+		l.items = append(l.items, labelled.items...)
+	}
+}

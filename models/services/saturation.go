@@ -1,0 +1,76 @@
+package services
+
+import "github.com/kafkasim/kafkasim/sim"
+
+// A Saturation describes a service that has no free thread, and what most of its threads are
+// waiting for.
+type Saturation struct {
+	Service           int
+	BlockedOn         int  // the downstream service that the threads wait for; -1 if none
+	BlockedOnInstance int  // instance of BlockedOn that holds over half of those calls; -1 if none
+	BlockedOnPublish  bool // the threads wait for their published records to be acknowledged
+}
+
+// SaturatedServices returns the services that are saturated now.
+func (r *Run) SaturatedServices() []Saturation {
+	var all []Saturation
+	for i := range r.opts.Services {
+		if r.isSaturated(i) {
+			all = append(all, r.diagnoseSaturation(i))
+		}
+	}
+	return all
+}
+
+// isSaturated reports whether a service has no free thread and has calls waiting for one.
+func (r *Run) isSaturated(service int) bool {
+	hasQueue := false
+	for k := range r.participants[service].instanceCount {
+		inst := &r.instances[r.participants[service].firstInstance+k]
+		if inst.freeThreads > 0 && inst.activeCrashes == 0 {
+			return false
+		}
+		hasQueue = hasQueue || inst.queueHead != noCall
+	}
+	return hasQueue
+}
+
+func (r *Run) diagnoseSaturation(service int) Saturation {
+	calls := make([]int, len(r.instances)) // outstanding calls of the service, per downstream instance
+	waiting, working, publishing := make([]int, len(r.opts.Services)), 0, 0
+	for i := range r.calls {
+		c := &r.calls[i]
+		switch {
+		case !c.atInstance || int(c.participant) != service || c.startedAt == sim.Never:
+		case c.awaitsPublish:
+			publishing++
+		case c.child == noCall && c.failedAttempts > 0: // backing off before a retry
+			waiting[r.participants[service].downstream[c.step]]++
+		case c.child == noCall:
+			working++
+		default:
+			at := r.calls[c.child].instance
+			calls[at]++
+			waiting[r.instances[at].service]++
+		}
+	}
+	out := Saturation{Service: service, BlockedOn: -1, BlockedOnInstance: -1}
+	for to, n := range waiting {
+		if n > working {
+			working, out.BlockedOn = n, to
+		}
+	}
+	if publishing > working {
+		out.BlockedOn, out.BlockedOnPublish = -1, true
+	}
+	if out.BlockedOn < 0 {
+		return out
+	}
+	blocker := &r.participants[out.BlockedOn]
+	for k := range blocker.instanceCount {
+		if blocker.instanceCount > 1 && 2*calls[blocker.firstInstance+k] > waiting[out.BlockedOn] {
+			out.BlockedOnInstance = int(k)
+		}
+	}
+	return out
+}

@@ -1,0 +1,52 @@
+package timelapse
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// TestOverloadAtPeakMatchesFluidLimit overloads a service that handles 3,200 calls/s, including
+// abandoned ones. Excess calls accumulate, and every request fails while the backlog is longer than
+// the timeout. The expected failures are the fluid limit, summed second by second.
+func TestOverloadAtPeakMatchesFluidLimit(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	spec, problems := scenarios.Parse("peak.yaml", []byte(`scenario: peak
+duration: 24 h
+services: {db: {threads: 16, time: 5 ms}}
+requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trough: 5}, timeout: 1 s}]
+`), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	const capacity = 3200
+	p, cache := NewPlan(spec), map[string]*SteadyState{}
+	day := Day{Plan: p, CachedSteadyState: func(s *State) (*SteadyState, error) {
+		if cache[s.CacheKey(nil)] == nil {
+			cache[s.CacheKey(nil)] = p.SimulateSteadyState(s, nil)
+		}
+		return cache[s.CacheKey(nil)], nil
+	}}
+	out, err := day.Simulate(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	backlog, want := 0.0, 0.0
+	for at := sim.Time(0); at < sim.Time(spec.Duration); at = at.Add(time.Second) {
+		arrivals := p.RequestsBetween(0, at, at.Add(time.Second))
+		if backlog = max(0, backlog+arrivals-capacity); backlog > capacity {
+			want += arrivals
+		}
+	}
+	// At the highest speedup a sample covers 256 s, and the outage lasts 7.7 h. The tolerance
+	// allows for one sample at each end, and as much again for randomness.
+	got := float64(out.Requests[0].Failed)
+	if t.Logf("%.4g requests fail, and %.4g in the fluid limit", got, want); math.Abs(got/want-1) > 0.04 {
+		t.Fail()
+	}
+}

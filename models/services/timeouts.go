@@ -1,0 +1,69 @@
+package services
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+const forever = scenario.Forever
+
+// An attempt is a call whose caller waits for it until a deadline.
+type attempt struct {
+	deadline   sim.Time
+	call       callID
+	generation uint32
+}
+
+// A timeoutQueue holds the outstanding attempts of one participant. They all have the same timeout,
+// so the oldest expires first and one event suffices for the whole queue.
+type timeoutQueue struct {
+	attempts      []attempt
+	head          int // index of the oldest entry in attempts
+	lenAfterPrune int // number of attempts left after finished ones were last pruned
+}
+
+// add appends an attempt and reports whether the caller must schedule a timeout event for it.
+func (p *timeoutQueue) add(t attempt, calls []call) bool {
+	const pruneAbove = 1 << 16
+	if len(p.attempts)-p.head > max(pruneAbove, 2*p.lenAfterPrune) {
+		// With a long timeout, most attempts finish long before they expire. Keep the first one,
+		// because the pending event belongs to it.
+		open := slices.DeleteFunc(p.attempts[p.head+1:], func(t attempt) bool { return calls[t.call].generation != t.generation })
+		p.attempts, p.lenAfterPrune = p.attempts[:p.head+1+len(open)], len(open)
+	}
+	if p.head > len(p.attempts)/2 {
+		p.attempts, p.head = p.attempts[:copy(p.attempts, p.attempts[p.head:])], 0
+	}
+	p.attempts = append(p.attempts, t)
+	return len(p.attempts)-p.head == 1
+}
+
+// onTimeoutCheck abandons a participant's expired attempts and schedules a check for the next
+// deadline.
+func (r *Run) onTimeoutCheck(now sim.Time, party participantID) {
+	p := &r.participants[party].timeouts
+	for p.head < len(p.attempts) {
+		t := p.attempts[p.head]
+		c := &r.calls[t.call]
+		isAwaited := c.generation == t.generation && c.parent != noCall
+		if isAwaited && t.deadline > now {
+			r.opts.Engine.Schedule(t.deadline, r.opts.EventKind, party, evTimeoutCheck<<generationBits)
+			return
+		}
+		if isAwaited { // advance head afterwards, so that the retry schedules no second event
+			r.abandonCall(now, t.call)
+			p = &r.participants[party].timeouts
+		}
+		p.head++
+	}
+}
+
+// abandonCall fails the current attempt of a call's parent. The service keeps working on the
+// abandoned call.
+func (r *Run) abandonCall(now sim.Time, id callID) {
+	parent := r.calls[id].parent
+	r.calls[id].parent, r.calls[parent].child = noCall, noCall
+	r.onAttemptFailed(now, parent)
+}

@@ -1,0 +1,24 @@
+package standard
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// GuaranteeViolation returns a message if the results show lost acknowledged records although the
+// settings guarantee no loss under the scenario's faults. Otherwise it returns "".
+func GuaranteeViolation(spec *scenario.Spec, set *result.Set) string {
+	for i := range spec.Producers {
+		p := &spec.Producers[i]
+		lost, found := set.Metric("records.lost.acked{producer=" + p.Name + "}")
+		guaranteed := !slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return !guarantee.PreservesAcked(spec, p, t) })
+		if found && lost.Mean > 0 && guaranteed {
+			return fmt.Sprintf("%s acknowledged records are lost in a run, although the setup guarantees none", result.FormatNumber(lost.Mean))
+		}
+	}
+	return ""
+}

@@ -1,0 +1,184 @@
+package years
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// overlapTrials is how many second failures are drawn for each single incident. The trials are
+// cheap, because they are not simulated.
+const overlapTrials = 200
+
+// A doubleFailure is an incident of two overlapping failures, with its expected number per run.
+type doubleFailure struct {
+	incident
+	frequency               float64
+	firstFault, secondFault int // indexes of the two random faults
+}
+
+// addDoubleFailures estimates how often a second failure starts before the brokers of the first
+// have caught up, in a replica set that both failures affect but that keeps a replica. It simulates
+// some of these incidents.
+//
+// If producers are unaffected by two missing replicas, a double failure has the same impact as its
+// two failures separately, and nothing is added.
+func (s *Study) addDoubleFailures(ctx context.Context) error {
+	if !s.setup.rejectsWritesWithTwoDown() {
+		return nil
+	}
+	rates, total := make([]float64, s.singleClassCount), 0.0
+	for i := range rates {
+		rates[i] = s.classes[i].frequency / float64(s.setup.spec.Duration)
+		total += rates[i]
+	}
+	var pairs []doubleFailure
+	frequency := 0.0
+	for i := range rates {
+		for n := range s.classes[i].samples {
+			found := s.drawOverlaps(i, n, rates, total)
+			for _, p := range found {
+				frequency += p.frequency
+			}
+			pairs = append(pairs, found...)
+		}
+	}
+	if len(pairs) == 0 {
+		return nil
+	}
+	k := incidentClass{name: "two at a time", frequency: frequency, frequencyError: 2 / math.Sqrt(float64(len(pairs))), cannotLoseAcked: s.setup.allProducersUseAcksAll()}
+	err := s.addClassAdaptively(ctx, &k, func(n int) []incident {
+		var chosen []incident
+		for _, p := range systematicSample(pairs, func(p *doubleFailure) float64 { return p.frequency }, n, s.setup.spec.Seed) {
+			chosen = append(chosen, p.incident)
+		}
+		return chosen
+	})
+	if err != nil {
+		return err
+	}
+	for i := range pairs { // these failures no longer count as single incidents
+		for _, fault := range []int{pairs[i].firstFault, pairs[i].secondFault} {
+			s.classes[fault].frequency = max(0, s.classes[fault].frequency-pairs[i].frequency)
+		}
+	}
+	return nil
+}
+
+// rejectsWritesWithTwoDown reports whether the writes of some acks=all producer are rejected when
+// two of a partition's three or more replicas are down.
+func (s *setup) rejectsWritesWithTwoDown() bool {
+	return slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool {
+		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.TopicIndexes(), func(t int) bool {
+			topic := &s.spec.Topics[t]
+			return topic.ReplicationFactor > 2 && topic.Config.MinInsyncReplicas > topic.ReplicationFactor-2
+		})
+	})
+}
+
+// drawOverlaps draws failures of all classes at random times during a single incident, and returns
+// those that overlap with it in a replica set.
+func (s *Study) drawOverlaps(first, n int, rates []float64, total float64) []doubleFailure {
+	x := &s.classes[first].samples[n]
+	if len(x.outages) == 0 {
+		return nil
+	}
+	from, to := x.outages[0].From, sim.Time(0)
+	for _, o := range x.outages {
+		to = max(to, o.From.Add(outageDuration(o)))
+	}
+	affected := x.affectedBrokers()
+	placed := slices.DeleteFunc(slices.Clone(s.setup.placements[x.replication]), func(replicas []int) bool { return countReplicasOn(replicas, affected) == 0 })
+	draws := rng.New(s.setup.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
+	trialFrequency := s.classes[first].frequency / float64(len(s.classes[first].samples)) * float64(to.Sub(from)) * total / overlapTrials
+	var found []doubleFailure
+	for range overlapTrials {
+		second, at := drawWeightedIndex(rates, total, &draws), from.Add(draws.UniformDuration(0, to.Sub(from)))
+		faults := s.setup.drawFailure(s.classes[second].faultIndexes[0], at.Sub(0), draws.IntN(s.SamplesPerClass), &draws)
+		if !s.setup.isSurvivableOverlap(x.outages, faults, at, placed) {
+			continue
+		}
+		combined := slices.Concat(x.faults, faults)
+		slices.SortStableFunc(combined, func(a, b scenario.Fault) int { return int(a.At - b.At) })
+		found = append(found, doubleFailure{incident{faults: combined, replication: x.replication}, trialFrequency, first, second})
+	}
+	return found
+}
+
+// isSurvivableOverlap reports whether faults affect a partition that is already missing a replica,
+// without taking the last replica of any such partition.
+func (s *setup) isSurvivableOverlap(outages []flow.Outage, faults []scenario.Fault, at sim.Time, placed [][]int) bool {
+	down, affected := make(map[int]bool), make(map[int]bool)
+	for _, o := range outages {
+		if o.From <= at && at < o.From.Add(max(outageDuration(o), time.Second)) {
+			for _, b := range o.Brokers {
+				down[int(b)] = true
+			}
+		}
+	}
+	for i := range faults {
+		for _, b := range s.brokersOf(&faults[i].Target) {
+			affected[b] = !down[b]
+		}
+	}
+	overlaps := false
+	for _, replicas := range placed {
+		newlyDown := countReplicasOn(replicas, affected)
+		if newlyDown == 0 {
+			continue
+		}
+		alreadyDown := countReplicasOn(replicas, down)
+		if alreadyDown > 0 && alreadyDown+newlyDown == len(replicas) {
+			return false // counted by addTotalLosses
+		}
+		overlaps = overlaps || alreadyDown > 0
+	}
+	return overlaps
+}
+
+// countReplicasOn returns how many of a partition's replicas are on the given brokers.
+func countReplicasOn(replicas []int, brokers map[int]bool) int {
+	n := 0
+	for _, b := range replicas {
+		if brokers[b] {
+			n++
+		}
+	}
+	return n
+}
+
+// drawWeightedIndex draws an index with a probability proportional to its rate.
+func drawWeightedIndex(rates []float64, total float64, draws *rng.Stream) int {
+	remaining := draws.Float64() * total
+	for i, r := range rates {
+		if remaining -= r; remaining < 0 {
+			return i
+		}
+	}
+	return len(rates) - 1
+}
+
+// systematicSample selects n items, each with a frequency proportional to its weight, so that all
+// selected items count equally.
+func systematicSample[T any](items []T, weight func(*T) float64, n int, seed uint64) []T {
+	total := 0.0
+	for i := range items {
+		total += weight(&items[i])
+	}
+	draws := rng.New(seed, "year", "choice")
+	next, cumulative := draws.Float64()*total/float64(n), 0.0
+	var chosen []T
+	for i := range items {
+		for cumulative += weight(&items[i]); len(chosen) < n && next < cumulative; next += total / float64(n) {
+			chosen = append(chosen, items[i])
+		}
+	}
+	return chosen
+}

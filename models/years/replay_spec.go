@@ -1,0 +1,106 @@
+package years
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+const (
+	// replayWarmup is how long clients run before the first fault of a replay, and replayCooldown
+	// is how long they run after the last one.
+	replayWarmup, replayCooldown = 20 * time.Second, 30 * time.Second
+	// maxReplayWait is the longest time in a replay from the start or end of one fault to the next.
+	maxReplayWait = 2 * time.Minute
+	// maxReplayEvents is the approximate event budget of a replay in the batch model, which is a
+	// second or two of CPU time. minReplayLoadShare is the smallest fraction of the load that is
+	// still worth replaying.
+	maxReplayEvents, minReplayLoadShare = 2e6, 0.001
+)
+
+// replaySpec returns an incident as a scenario for the batch model, with the original cluster and
+// clients and the load at the hour of the incident. The note describes how it differs from the
+// incident. The spec is nil if the batch model does not support the scenario or would take too
+// long.
+func (s *setup) replaySpec(x *incident) (spec *scenario.Spec, note string) {
+	replay := *s.spec
+	var shortenedNote string
+	replay.Faults, replay.Duration, shortenedNote = shortenFaults(x.faults)
+	replay.Warmup, replay.Objectives = replayWarmup/2, nil
+	if len(replay.UnsupportedBy(scenario.BatchModel)) > 0 {
+		return nil, ""
+	}
+	replay.Producers = slices.Clone(replay.Producers)
+	for i := range replay.Producers {
+		rate := workload.NewCurve(replay.Producers[i].Rate, s.period).Rate(sim.Time((x.faults[0].At - windowWarmup) % s.period))
+		replay.Producers[i].Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
+	}
+	notes := []string{shortenedNote}
+	if share := affordableLoadShare(&replay); share == 0 {
+		return nil, ""
+	} else if share < 1 {
+		replay.Producers = scaleLoad(replay.Producers, share)
+		notes = append(notes, "with "+result.FormatPercent(result.RoundSignificant(share, 1))+" of the load")
+	}
+	return &replay, strings.Join(slices.DeleteFunc(notes, func(n string) bool { return n == "" }), ", ")
+}
+
+// affordableLoadShare returns the fraction of the load at which spec stays below maxReplayEvents,
+// or 0 if no fraction is small enough.
+func affordableLoadShare(spec *scenario.Spec) float64 {
+	scaled, share := *spec, 1.0
+	for ; share > minReplayLoadShare; share /= 2 {
+		scaled.Producers = scaleLoad(spec.Producers, share)
+		if batch.EstimateEvents(&scaled) < maxReplayEvents {
+			return share
+		}
+	}
+	return 0
+}
+
+// scaleLoad returns a copy of producers with their rates multiplied by share.
+func scaleLoad(producers []scenario.Producer, share float64) []scenario.Producer {
+	scaled := slices.Clone(producers)
+	for i := range scaled {
+		scaled[i].Rate.Peak *= unit.Rate(share)
+	}
+	return scaled
+}
+
+// shortenFaults returns the faults in the same sequence, with each wait capped at maxReplayWait,
+// and the end of the replay. If it shortened anything, shortenedNote gives the original and the
+// shortened duration.
+func shortenFaults(faults []scenario.Fault) (shortened []scenario.Fault, end time.Duration, shortenedNote string) {
+	var instants []time.Duration
+	for i := range faults {
+		instants = append(instants, faults[i].At, faults[i].At+faults[i].Duration)
+	}
+	slices.Sort(instants)
+	instants = slices.Compact(instants)
+	at := make([]time.Duration, len(instants))
+	at[0] = replayWarmup
+	for i := 1; i < len(at); i++ {
+		at[i] = at[i-1] + min(maxReplayWait, instants[i]-instants[i-1])
+	}
+	when := func(t time.Duration) time.Duration { return at[slices.Index(instants, t)] }
+	for _, f := range faults {
+		f.At, f.Duration = when(f.At), when(f.At+f.Duration)-when(f.At)
+		shortened = append(shortened, f)
+	}
+	last := len(at) - 1
+	if original, simulated := instants[last]-instants[0], at[last]-replayWarmup; simulated < original {
+		if original > time.Hour {
+			original = original.Round(time.Hour / 10)
+		}
+		shortenedNote = fmt.Sprintf("for %s, here for %s", result.FormatQuantity(original.Round(time.Second).Seconds(), "s"), result.FormatQuantity(simulated.Seconds(), "s"))
+	}
+	return shortened, at[last] + replayCooldown, shortenedNote
+}

@@ -1,0 +1,151 @@
+package alerts
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/model/labels"
+)
+
+const (
+	maxSuggestions        = 3   // per selector
+	maxSelectorsSuggested = 200 // per run; keeps the time linear in the number of rules
+)
+
+// A suggestion is a series or a metric name with its similarity to a selector.
+type suggestion struct {
+	text  string
+	score float64
+}
+
+// nearestSeries suggests alternatives for a selector that matches no series: series of the same
+// metric with other labels, or else metrics with a similar name.
+func (e *evaluation) nearestSeries(matchers []*labels.Matcher) []string {
+	byName := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool { return m.Name != model.MetricNameLabel })
+	if len(byName) == 0 {
+		return nil
+	}
+	if all := e.find(byName); len(all) > 0 {
+		return nearestLabels(all, matchers)
+	}
+	return e.nearestNames(byName[0].Value)
+}
+
+// nearestNames returns the names of existing metrics that resemble name.
+func (e *evaluation) nearestNames(name string) (found []string) {
+	// These thresholds accept a typo, a missing word or a different suffix, but not just a shared
+	// unit.
+	const minScore, margin = 0.5, 0.1
+	trim := func(name string) string { return strings.TrimPrefix(strings.ToLower(name), "kafka_") }
+	names := slices.Clone(e.recording.names)
+	for _, f := range slices.Concat(e.families, e.aliases) {
+		names = append(names, f.Name)
+	}
+	var all []suggestion
+	wanted, seen := trigrams(trim(name)), map[string]bool{}
+	for _, other := range names {
+		if key := trim(other); !seen[key] {
+			seen[key], all = true, append(all, suggestion{other, similarity(wanted, trigrams(key))})
+		}
+	}
+	threshold := minScore
+	for _, s := range sortByScore(all) {
+		if s.score < threshold || len(found) == maxSuggestions {
+			break
+		}
+		if len(e.find([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)})) > 0 {
+			found, threshold = append(found, s.text), max(threshold, s.score-margin)
+		}
+	}
+	return found
+}
+
+// nearestLabels returns the series that fail the fewest matchers, formatted with the labels that
+// the matchers use.
+func nearestLabels(all []*series, matchers []*labels.Matcher) (found []string) {
+	var candidates []suggestion
+	fewest, seen := len(matchers), map[string]bool{}
+	for _, s := range all {
+		failed := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool { return m.Matches(s.labels.Get(m.Name)) })
+		if len(failed) > fewest {
+			continue
+		}
+		if len(failed) < fewest {
+			fewest, candidates = len(failed), nil
+		}
+		if text := describeSeries(s.labels, matchers); !seen[text] {
+			score := 0.0
+			for _, m := range failed {
+				score += similarity(trigrams(m.Value), trigrams(s.labels.Get(actualLabel(s.labels, m))))
+			}
+			seen[text], candidates = true, append(candidates, suggestion{text, score})
+		}
+	}
+	for _, s := range sortByScore(candidates)[:min(len(candidates), maxSuggestions)] {
+		found = append(found, s.text)
+	}
+	return found
+}
+
+// actualLabel returns the matcher's label name or, if the series lacks that label, another label
+// with the wanted value. For example, it returns consumergroup for group="billing".
+func actualLabel(l labels.Labels, m *labels.Matcher) string {
+	name := m.Name
+	if !m.Matches("") {
+		l.Range(func(other labels.Label) {
+			if !l.Has(name) && other.Name != model.MetricNameLabel && m.Matches(other.Value) {
+				name = other.Name
+			}
+		})
+	}
+	return name
+}
+
+// describeSeries formats a series as a selector. As in PromQL, a missing label has the value "".
+func describeSeries(l labels.Labels, matchers []*labels.Matcher) string {
+	var parts []string
+	for _, m := range matchers {
+		name := actualLabel(l, m)
+		part := name + "=" + strconv.Quote(l.Get(name))
+		if name != model.MetricNameLabel && (l.Has(name) || !m.Matches("")) && !slices.Contains(parts, part) {
+			parts = append(parts, part)
+		}
+	}
+	if len(parts) == 0 {
+		return l.Get(model.MetricNameLabel)
+	}
+	return l.Get(model.MetricNameLabel) + "{" + strings.Join(parts, ",") + "}"
+}
+
+func sortByScore(all []suggestion) []suggestion {
+	slices.SortStableFunc(all, func(a, b suggestion) int { return cmp.Compare(b.score, a.score) })
+	return all
+}
+
+// trigrams returns the distinct three-byte substrings of text, sorted.
+func trigrams(text string) (all []string) {
+	text = "_" + strings.ToLower(text) + "_"
+	for i := 0; i+3 <= len(text); i++ {
+		all = append(all, text[i:i+3])
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// similarity returns a score between 0 and 1 for two sets of trigrams: the mean of their Dice
+// coefficient and the fraction of wanted that other contains.
+func similarity(wanted, other []string) float64 {
+	shared := 0.0
+	for _, t := range wanted {
+		if _, ok := slices.BinarySearch(other, t); ok {
+			shared++
+		}
+	}
+	if shared == 0 {
+		return 0
+	}
+	return shared/float64(len(wanted)+len(other)) + shared/float64(2*len(wanted))
+}

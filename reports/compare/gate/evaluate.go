@@ -1,0 +1,230 @@
+package gate
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A ScenarioResult is a scenario together with its result, whose objectives have been evaluated.
+type ScenarioResult struct {
+	Spec *scenario.Spec
+	Set  *result.Set
+}
+
+// An Input holds the current and baseline versions of one scenario, and the options for checking
+// it.
+type Input struct {
+	Source  string
+	Current ScenarioResult
+	// CurrentFigures are the key figures from the scenario's configured number of runs, which is
+	// what a baseline stores.
+	CurrentFigures []Figure
+	// Baseline is the stored scenario, rerun with this version of kafkasim, or nil if the baseline
+	// does not contain it. Unchanged is true if it is equivalent to the current scenario.
+	Baseline        *ScenarioResult
+	Unchanged       bool
+	BaselineFigures map[string]string // key figures stored in the baseline file
+	// Weakened, Strengthened, Notes and Scope are copied from the scenario's Change.
+	Weakened, Strengthened, Notes []string
+	Scope                         Scope
+	Alpha                         float64 // significance level for this scenario's tests
+	FailOnVersionDrift            bool    // also fail if only the kafkasim version changed the figures
+	ReportOnly                    bool    // without a baseline, missed objectives do not fail the check
+	RefutedGuarantee              string  // description of a guarantee that the runs violated
+}
+
+// tolerancePercent is the largest regression of a figure that still passes.
+const tolerancePercent = 5
+
+// Evaluate checks one simulated scenario against its objectives and its baseline.
+func Evaluate(in *Input) (ScenarioReport, error) {
+	c := EvaluateWithoutRuns(in)
+	c.Runs, c.IsNew, c.TotalObjectives = in.Current.Set.Replications, in.Baseline == nil, len(in.Current.Set.Objectives)
+	c.IsUnchanged = in.Baseline != nil && in.Unchanged && len(in.Weakened) == 0 // enabling compaction weakens a guarantee without changing the results
+	if in.RefutedGuarantee != "" {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.RefutedGuarantee})
+	}
+	c.checkObjectives(in)
+	c.checkAlerts(in)
+	switch {
+	case in.Baseline == nil, in.Scope == ScopeNone:
+	case in.Unchanged:
+		c.checkVersionDrift(in)
+	default:
+		if err := c.compareFigures(in); err != nil {
+			return c, err
+		}
+	}
+	if in.Current.Set.Partial {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "time was up before all runs were done; give them longer with --max-time"})
+	}
+	c.sortFindings()
+	return c, nil
+}
+
+// EvaluateWithoutRuns returns the findings that need no simulation: scenario warnings, changed
+// guarantees and notes.
+func EvaluateWithoutRuns(in *Input) ScenarioReport {
+	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.Source}
+	for i := range in.Current.Spec.Warnings {
+		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly { // with ReportOnly, the warning was already shown for the scenario itself
+			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: "warning: " + w.Message, Line: w.Line})
+		}
+	}
+	for _, message := range in.Weakened {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: message})
+	}
+	for _, message := range in.Notes {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: message})
+	}
+	for _, message := range in.Strengthened {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
+	}
+	return c
+}
+
+// EvaluateTimedOut returns an inconclusive report for a scenario whose first run did not finish
+// within the time limit.
+func EvaluateTimedOut(in *Input) ScenarioReport {
+	c := EvaluateWithoutRuns(in)
+	c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "time was up before its first run was done; give it longer with --max-time"})
+	c.sortFindings()
+	return c
+}
+
+// checkObjectives adds a finding for each objective that does not pass. An objective that the
+// baseline also misses is marked as known.
+func (c *ScenarioReport) checkObjectives(in *Input) {
+	for i := range in.Current.Set.Objectives {
+		o := &in.Current.Set.Objectives[i]
+		if o.Verdict == result.Pass {
+			c.PassedObjectives++
+			continue
+		}
+		f := Finding{Severity: SeverityFailure, Message: o.Expression + ": " + o.Verdict.String(), Detail: o.Words, Line: findObjectiveLine(in.Current.Spec.Text, o.Expression)}
+		if o.Verdict == result.Fail {
+			f.Message = o.Expression + " does not hold"
+			if o.Observed == o.Observed { // false only for NaN
+				f.Message += ": it is " + result.FormatQuantity(o.Observed, o.Unit)
+			}
+		} else {
+			f.Severity = SeverityInconclusive
+		}
+		if in.ReportOnly && in.Baseline == nil {
+			f.Severity = SeverityInfo
+		}
+		if in.Baseline != nil && isKnownFailure(in.Baseline.Set.Objectives, o) {
+			f.Severity = SeverityKnown
+		}
+		c.Findings = append(c.Findings, f)
+	}
+}
+
+// isKnownFailure reports whether an objective that does not pass now had an equally bad or worse
+// verdict in the baseline.
+func isKnownFailure(before []result.ObjectiveResult, now *result.ObjectiveResult) bool {
+	i := slices.IndexFunc(before, func(o result.ObjectiveResult) bool { return o.Expression == now.Expression })
+	if i < 0 {
+		return false
+	}
+	was := before[i].Verdict
+	return was == result.Fail || was != result.Pass && now.Verdict != result.Fail
+}
+
+// findObjectiveLine returns the number of the line in a scenario's text that contains expression,
+// or 0 if the expression does not appear verbatim.
+func findObjectiveLine(text, expression string) int {
+	before, _, found := strings.Cut(text, expression)
+	if !found || expression == "" {
+		return 0
+	}
+	return strings.Count(before, "\n") + 1
+}
+
+// checkVersionDrift reports figures that differ from the baseline although the scenario is
+// unchanged, which means that the kafkasim version changed them.
+func (c *ScenarioReport) checkVersionDrift(in *Input) {
+	if in.BaselineFigures == nil || in.Current.Set.Partial {
+		return
+	}
+	differences := describeChangedFigures(in.BaselineFigures, in.CurrentFigures)
+	if len(differences) == 0 {
+		return
+	}
+	f := Finding{
+		Severity: SeverityInfo, Message: "the scenario is as it was, and this version of kafkasim finds other figures", Detail: strings.Join(differences, "; "),
+	}
+	if in.FailOnVersionDrift {
+		f.Severity = SeverityFailure
+	}
+	c.Findings = append(c.Findings, f)
+}
+
+// compareFigures compares the key figures of the current and baseline scenarios in paired runs, and
+// adds findings for regressions and improvements.
+func (c *ScenarioReport) compareFigures(in *Input) error {
+	metrics := comparedRowTitles()
+	if in.Scope == ScopePerTopic {
+		metrics = perTopicRowPatterns()
+	} else if in.Baseline.Set.Years != nil && in.Current.Set.Years != nil {
+		c.compareYearlyDurability(in.Baseline.Set, in.Current.Set)
+		metrics = slices.DeleteFunc(metrics, isCoveredByNines)
+	}
+	comparison, err := compare.Compare(compare.Input{Set: in.Baseline.Set}, compare.Input{Set: in.Current.Set}, compare.Options{
+		Alpha: in.Alpha, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: tolerancePercent,
+	})
+	if in.Scope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || err == nil && len(comparison.Rows) == 0) {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: "figures were not compared, because the baseline's totals cover other topics"})
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("comparing %s with the baseline: %w", in.Current.Spec.Name, err)
+	}
+	var better []string
+	equal := len(comparison.Rows) > 0 && len(in.Current.Set.Alerts)+len(in.Baseline.Set.Alerts) == 0 && len(in.Weakened)+len(in.Strengthened) == 0
+	for i := range comparison.Rows {
+		r := &comparison.Rows[i]
+		equal = equal && (r.Verdict == compare.Equal || r.Verdict == compare.NoData)
+		message := fmt.Sprintf("%s %s → %s", r.Title(), result.FormatQuantity(float64(r.A.Value), r.Unit), result.FormatQuantity(float64(r.B.Value), r.Unit))
+		switch {
+		case r.IsRegression && !isNegligibleDurabilityDrop(r):
+			c.Findings = append(c.Findings, Finding{
+				Severity: SeverityFailure, Message: "worse: " + message,
+				Detail: fmt.Sprintf("%d runs of each, with the same random numbers", in.Current.Set.Replications),
+			})
+		case r.Verdict == compare.Better && r.DuplicateOf == "":
+			better = append(better, message)
+		}
+	}
+	if equal {
+		c.Findings = append(c.Findings, Finding{
+			Severity: SeverityInfo, Message: "the change has no effect on any figure", Detail: fmt.Sprintf("%d runs of each, with the same random numbers", in.Current.Set.Replications),
+		})
+	}
+	if len(better) > 0 {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; ")})
+	}
+	if comparison.Gate.Verdict == compare.GateNoData {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's"})
+	}
+	return nil
+}
+
+// ninesTolerance is the drop in durability, in nines, below which a change is ignored.
+const ninesTolerance = 0.1
+
+// isNegligibleDurabilityDrop reports whether r is a durability row that fell by less than
+// ninesTolerance.
+func isNegligibleDurabilityDrop(r *compare.Row) bool {
+	if !strings.HasPrefix(r.Metric, "durability.") {
+		return false
+	}
+	return math.Log10(1-float64(r.B.Value))-math.Log10(1-float64(r.A.Value)) < ninesTolerance // nines are −log10 of the fraction lost
+}

@@ -1,0 +1,174 @@
+package gate
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// resultWithLosses returns a result of 20 runs, each of which loses between lost and lost+4
+// acknowledged records.
+func resultWithLosses(t *testing.T, lost float64, verdicts ...result.ObjectiveResult) *result.Set {
+	t.Helper()
+	var runs []*resulttest.RunBuilder
+	for i := range 20 {
+		runs = append(runs, resulttest.NewRunBuilder().Count("acked", 10000).Count("delivered", 9000).Count("lost.acked", lost+float64(i%5)))
+	}
+	set := resulttest.NewSet(t, resulttest.SampleHeader(), runs...)
+	set.Objectives = verdicts
+	return set
+}
+
+func objectiveResult(expression string, v result.Verdict) result.ObjectiveResult {
+	return result.ObjectiveResult{Expression: expression, Verdict: v, Observed: 3, Unit: "records"}
+}
+
+func TestEvaluateClassifiesChanges(t *testing.T) {
+	t.Parallel()
+	const none = "records.lost.acked == 0"
+	spec := &scenario.Spec{Name: "payments", Text: "scenario: payments\nobjectives:\n  - " + none + "\n"}
+	before := func(lost float64, v ...result.ObjectiveResult) *ScenarioResult {
+		return &ScenarioResult{spec, resultWithLosses(t, lost, v...)}
+	}
+	for _, c := range []struct {
+		name        string
+		in          Input
+		state       State
+		wantMessage string
+	}{
+		{"a new scenario that holds", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Pass))}}, NewScenario, ""},
+		{"a new scenario that does not", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}}, Regressed, none + " does not hold: it is 3"},
+		{"what cannot be said yet", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Inconclusive))}}, Inconclusive, "inconclusive"},
+		{
+			"a failure that the baseline has too",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9, objectiveResult(none, result.Fail)), Unchanged: true},
+			OK, "does not hold",
+		},
+		{
+			"a failure that it has not",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9, objectiveResult(none, result.Pass))},
+			Regressed, "does not hold",
+		},
+		{
+			"a new objective that fails",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9), Unchanged: true},
+			Regressed, "does not hold",
+		},
+		{"a lost guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0)}, Baseline: before(0), Weakened: []string{"1 copy, and not 2"}}, Regressed, "1 copy, and not 2"},
+		{"a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 300)}, Baseline: before(100)}, Regressed, "records.lost.acked 102 → 302"},
+		{"a better figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(300)}, OK, "better: records.lost.acked 302 → 102"},
+		{"a change without an effect", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(100)}, OK, "the change has no effect on any figure"},
+		{"hardly a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 103)}, Baseline: before(100)}, OK, ""},
+		{
+			"another version of the program",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), Unchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []Figure{{"records.lost.acked", "9"}}},
+			OK, "records.lost.acked 8 → 9",
+		},
+		{
+			"another version, for this repository",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), Unchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []Figure{{"records.lost.acked", "9"}}, FailOnVersionDrift: true},
+			Regressed, "other figures",
+		},
+		{"a refuted guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, RefutedGuarantee: "records are lost"}, Regressed, "records are lost"},
+		{"a standard fault without a baseline", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, ReportOnly: true}, NewScenario, "does not hold"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			c.in.Alpha = 0.05
+			got, err := Evaluate(&c.in)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var all []string
+			for _, f := range got.Findings {
+				all = append(all, f.Message+" "+f.Detail)
+			}
+			if got.State() != c.state || !strings.Contains(strings.Join(all, "\n"), c.wantMessage) {
+				t.Errorf("%v: %q, want %v: %q", got.State(), all, c.state, c.wantMessage)
+			}
+		})
+	}
+}
+
+// A regression must be reported at the line that caused it, whether that line is in the scenario or
+// in a settings file.
+func TestFindingsPointAtChangedLine(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: payments
+duration: 1 min
+cluster: {brokers: 3, config: {file: server.properties}}
+topics: [{name: payments, partitions: 2, replication_factor: 3}]
+producers: [{name: shop, topic: payments, rate: 10/s, record_size: 1 KiB, config: {acks: all}}]
+objectives:
+  - records.lost.acked == 0
+`
+	parse := func(text, settings string) *scenario.Spec {
+		read := func(string) ([]byte, error) { return []byte(settings), nil }
+		spec, problems := parse.Scenario("kafka/payments.yaml", []byte(text), parse.Options{ReadFile: read})
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		return spec
+	}
+	const safe = "log.dirs=/data\nmin.insync.replicas=2\n"
+	before := parse(text, safe)
+	for _, c := range []struct {
+		name       string
+		text, file string
+		finding    Finding
+		want       string
+	}{
+		{"a setting of a file", text, "log.dirs=/data\n\nmin.insync.replicas=1\n", Finding{Severity: SeverityFailure, Message: "1 copy (min.insync.replicas=1)"}, "kafka/server.properties:3"},
+		{"one that is gone", text, "log.dirs=/data\n", Finding{Severity: SeverityFailure, Message: "1 copy"}, "kafka/server.properties:1"},
+		{"the setting that is spoken of", strings.Replace(text, "acks: all", "acks: 1", 1), "min.insync.replicas=1", Finding{Severity: SeverityFailure, Message: "1 copy (acks=1)"}, "kafka/payments.yaml:5"},
+		{"another key", strings.Replace(text, "10/s", "99/s", 1), safe, Finding{Severity: SeverityFailure, Message: "worse: lag.time", Line: 7}, "kafka/payments.yaml:5"},
+		{"a new objective", text + "  - max(lag.time) < 1 s\n", safe, Finding{Severity: SeverityFailure, Message: "max(lag.time) < 1 s does not hold", Line: 8}, ":8"},
+		{"what was known", text, "", Finding{Severity: SeverityKnown, Message: "records.lost.acked == 0 does not hold", Line: 7}, ":7"},
+	} {
+		one := ScenarioReport{Source: "kafka/payments.yaml", Findings: []Finding{c.finding}}
+		one.LocateFindings(before, parse(c.text, c.file))
+		if got := fmt.Sprintf("%s:%d", one.Findings[0].File, one.Findings[0].Line); got != c.want {
+			t.Errorf("%s: it stands at %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestFindObjectiveLine(t *testing.T) {
+	t.Parallel()
+	if got := findObjectiveLine("a\nb\n  - x == 0\n", "x == 0"); got != 3 {
+		t.Errorf("line %d, want 3", got)
+	}
+	if got := findObjectiveLine("a\n", "x == 0"); got != 0 {
+		t.Errorf("line %d of what is not there", got)
+	}
+}
+
+func TestReportExitCode(t *testing.T) {
+	t.Parallel()
+	withFindings := func(severities ...Severity) ScenarioReport {
+		var c ScenarioReport
+		for _, w := range severities {
+			c.Findings = append(c.Findings, Finding{Severity: w})
+		}
+		return c
+	}
+	for _, c := range []struct {
+		cases []ScenarioReport
+		want  int
+	}{
+		{nil, 0},
+		{[]ScenarioReport{withFindings(), withFindings(SeverityInfo, SeverityKnown)}, 0},
+		{[]ScenarioReport{withFindings(SeverityInconclusive), withFindings()}, 98},
+		{[]ScenarioReport{withFindings(SeverityInconclusive), withFindings(SeverityKnown, SeverityFailure)}, 99},
+		{[]ScenarioReport{withFindings(SeverityFailure), {IsInvalid: true}}, 104},
+	} {
+		if got := (&Report{Scenarios: c.cases}).ExitCode(); got != c.want {
+			t.Errorf("%+v: %d, want %d", c.cases, got, c.want)
+		}
+	}
+}

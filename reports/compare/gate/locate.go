@@ -1,0 +1,86 @@
+package gate
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A changedLine is a line of a scenario or settings file that differs from the baseline.
+type changedLine struct {
+	setting string // name of the changed setting; "" for other scenario text
+	file    string
+	line    int
+}
+
+// LocateFindings points each failing or inconclusive finding at the changed line that caused it:
+// the line of a setting that the finding mentions, or else the first changed line. A finding that
+// already points at a newly added line, such as a new objective, keeps its position.
+func (c *ScenarioReport) LocateFindings(before, now *scenario.Spec) {
+	if before == nil {
+		return
+	}
+	all := findChangedLines(before, now)
+	old, lines := strings.Split(before.Text, "\n"), strings.Split(now.Text, "\n")
+	for i := range c.Findings {
+		f := &c.Findings[i]
+		if isOnNewLine := f.Line > 0 && !slices.Contains(old, lines[f.Line-1]); isOnNewLine || f.Severity < SeverityInconclusive || len(all) == 0 {
+			continue
+		}
+		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return c.setting != "" && strings.Contains(f.Message, c.setting) })
+		f.File, f.Line = all[max(matchIndex, 0)].file, all[max(matchIndex, 0)].line
+	}
+}
+
+// findChangedLines returns the lines of all changed settings, in whichever file they are, followed
+// by the first changed line of the scenario text.
+func findChangedLines(before, now *scenario.Spec) []changedLine {
+	previous := make(map[string]scenario.EffectiveSetting)
+	forEachSetting(before, func(key string, e scenario.EffectiveSetting) { previous[key] = e })
+	var all []changedLine
+	forEachSetting(now, func(key string, e scenario.EffectiveSetting) {
+		from := e.Source
+		if e.DefaultOf != "" { // the setting is no longer set, so use the file that set it before
+			from, _, _ = strings.Cut(previous[key].Source, ":")
+		}
+		if previous[key].Value != e.Value && e.Status == kafkaconfig.Modelled && from != "" && from != "--set" {
+			all = append(all, parseChangedLine(e.Name, from, now.Source))
+		}
+	})
+	old := strings.Split(before.Text, "\n")
+	for i, line := range strings.Split(now.Text, "\n") {
+		if i >= len(old) || old[i] != line {
+			return append(all, changedLine{"", now.Source, i + 1})
+		}
+	}
+	return all
+}
+
+func forEachSetting(s *scenario.Spec, visit func(group string, e scenario.EffectiveSetting)) {
+	for _, group := range s.EffectiveSettings() {
+		for _, owner := range group.Paths {
+			for _, e := range group.Settings {
+				visit(owner+"/"+e.Name, e)
+			}
+		}
+	}
+}
+
+// parseChangedLine converts a setting's origin, given as FILE:LINE or as FILE for line 1, into a
+// changedLine. A relative path is resolved against the scenario's directory.
+func parseChangedLine(setting, from, scenario string) changedLine {
+	file, line := from, 1
+	if i := strings.LastIndexByte(from, ':'); i > 0 {
+		if n, err := strconv.Atoi(from[i+1:]); err == nil {
+			file, line = from[:i], n
+		}
+	}
+	if file != scenario && !path.IsAbs(file) {
+		file = path.Join(path.Dir(scenario), file)
+	}
+	return changedLine{setting, file, line}
+}

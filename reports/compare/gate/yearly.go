@@ -1,0 +1,77 @@
+package gate
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// compareYearlyDurability compares the durability, in nines, of two results of the yearly model.
+// These are expected values, so they reveal losses that are too rare to appear in most runs. A
+// regression is reported with the cause whose losses grew most.
+func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
+	for _, x := range []struct{ name, lossPrefix string }{{"durability.acked.nines", "lost.acked"}, {"durability.end_to_end.nines", "lost."}} {
+		was, _ := before.Metric(x.name)
+		is, _ := now.Metric(x.name)
+		if was == nil || is == nil {
+			continue
+		}
+		message := fmt.Sprintf("%s %s → %s", x.name, formatNines(was), formatNines(is))
+		switch {
+		case hasSignificantlyFewerNines(is, was):
+			c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describeLargestIncrease(before.Years, now.Years, x.lossPrefix)})
+			return // the remaining metric would repeat this finding
+		case hasSignificantlyFewerNines(was, is):
+			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
+			return
+		case is.Mean+ninesTolerance < was.Mean:
+			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "worse, but not for certain: " + message, Detail: describeLargestIncrease(before.Years, now.Years, x.lossPrefix)})
+			return
+		}
+	}
+}
+
+// hasSignificantlyFewerNines reports whether m has fewer nines than other: its confidence interval
+// lies entirely below other's, and the means differ by more than ninesTolerance.
+func hasSignificantlyFewerNines(m, other *result.Metric) bool {
+	upperBound := m.CI95.High
+	return !math.IsNaN(upperBound) && !math.IsNaN(m.Mean) && upperBound < other.CI95.Low && m.Mean+ninesTolerance < other.Mean
+}
+
+func formatNines(m *result.Metric) string {
+	if m.Bound {
+		return "≥ " + result.FormatQuantity(m.Mean, "")
+	}
+	return result.FormatQuantity(m.Mean, "")
+}
+
+// describeLargestIncrease describes the cause whose expected losses grew most, among the kinds of
+// loss that start with lossPrefix.
+func describeLargestIncrease(before, now *result.YearlyResult, lossPrefix string) string {
+	largest, message := 0.0, ""
+	for i := range now.Parts {
+		p := &now.Parts[i]
+		if !strings.HasPrefix(p.Lost, lossPrefix) {
+			continue
+		}
+		was := 0.0
+		for j := range before.Parts {
+			if o := &before.Parts[j]; o.Cause == p.Cause && o.Lost == p.Lost {
+				was = o.Records
+			}
+		}
+		if increase := p.Records - was; increase > largest {
+			largest = increase
+			message = fmt.Sprintf("%s: records.%s %s → %s a run", p.Cause, p.Lost, result.FormatQuantity(was, ""), result.FormatQuantity(p.Records, ""))
+		}
+	}
+	return message
+}
+
+// isCoveredByNines reports whether a figure is a record count or durability metric, which the
+// yearly model's comparison of nines already covers.
+func isCoveredByNines(figure string) bool {
+	return strings.HasPrefix(figure, "records.") || strings.HasPrefix(figure, "durability.")
+}

@@ -1,0 +1,133 @@
+package realday
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// Title returns the chart title for the series.
+func (l *Series) Title() string {
+	title := l.Kind.labels().title
+	if l.Group != "" {
+		title += ": " + l.Group
+	}
+	return title
+}
+
+// Name returns the label of one of the series' rows, such as "highest lag".
+func (l *Series) Name(r *Row) string {
+	groupSuffix := ""
+	if l.Group != "" {
+		groupSuffix = " of " + l.Group
+	}
+	value := l.Kind.labels().valueName
+	switch r.Statistic {
+	case Total:
+		return l.Kind.String() + groupSuffix + ", all together"
+	case Peak:
+		return "highest " + value + groupSuffix
+	case Average:
+		return value + groupSuffix + " on average"
+	}
+	return ""
+}
+
+// Value formats a value of a row with its unit. It rounds to four significant digits, because no
+// two real days agree more closely than that.
+func (l *Series) Value(r *Row, value float64) string {
+	if value > 0 {
+		digit := math.Pow(10, math.Floor(math.Log10(value))-3)
+		value = math.Round(value/digit) * digit
+	}
+	unit := l.Kind.Unit()
+	if l.Kind == ByteRate && r.Statistic == Total {
+		unit = "bytes"
+	}
+	text := result.FormatQuantity(value, unit)
+	if l.Kind == RecordRate && r.Statistic == Peak {
+		text += "/s"
+	}
+	return text
+}
+
+// FormatTime formats an offset into the run: as a time of day if the measurements have times of
+// day, and as a duration otherwise.
+func (d *Comparison) FormatTime(at time.Duration) string {
+	if d.HasTimeOfDay {
+		return FormatTimeOfDay(d.StartTimeOfDay + at)
+	}
+	return result.FormatQuantity(at.Seconds(), "s")
+}
+
+const noDifferenceText = "the same"
+
+// DescribeDifference describes the simulated value relative to the measured one, such as "17 %
+// less".
+func (r *Row) DescribeDifference() string {
+	change := r.Simulated/r.Measured - 1
+	switch {
+	case r.Simulated == r.Measured:
+		return noDifferenceText
+	case r.Measured == 0:
+		return "more than none"
+	case change >= 1:
+		return result.FormatNumber(1+change) + " times as much"
+	case math.Abs(change) < 0.0005:
+		return noDifferenceText
+	case change > 0:
+		return formatPercent(change) + " more"
+	}
+	return formatPercent(-change) + " less"
+}
+
+// formatPercent formats a fraction as a percentage, with one decimal below 10 % and none from 10 %
+// up.
+func formatPercent(share float64) string {
+	if share >= 0.0995 {
+		return fmt.Sprintf("%.0f %%", 100*share)
+	}
+	return fmt.Sprintf("%.1f %%", 100*share)
+}
+
+// DescribePeakShift describes how much earlier or later the simulated peak occurs than the measured
+// one. It returns "" if the row is not a peak or either peak is zero.
+func (r *Row) DescribePeakShift() string {
+	if r.Statistic != Peak || r.Simulated == 0 || r.Measured == 0 {
+		return ""
+	}
+	shift := (r.SimulatedAt - r.MeasuredAt).Round(time.Second)
+	switch {
+	case shift == 0:
+		return "at the same time"
+	case shift < 0:
+		return result.FormatQuantity(-shift.Seconds(), "s") + " earlier"
+	}
+	return result.FormatQuantity(shift.Seconds(), "s") + " later"
+}
+
+// Summary describes how the simulated day differs from the measured one, in one sentence per
+// series.
+func (d *Comparison) Summary() string {
+	var all []string
+	for i := range d.Series {
+		l := &d.Series[i]
+		if len(l.Rows) == 0 {
+			continue
+		}
+		text := l.Name(&l.Rows[0]) + ": "
+		if difference := l.Rows[0].DescribeDifference(); difference == noDifferenceText {
+			text += noDifferenceText
+		} else {
+			text += "simulated " + difference
+		}
+		if shift := l.Rows[0].DescribePeakShift(); shift != "" {
+			text += ", " + shift
+		}
+		all = append(all, strings.ToUpper(text[:1])+text[1:]+".")
+	}
+	return strings.Join(all, " ")
+}

@@ -1,0 +1,89 @@
+package realday
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// prometheusResponse returns a Prometheus range query response with one series per label set. The
+// nth series has the constant value n.
+func prometheusResponse(labels ...string) string {
+	for i := range labels {
+		labels[i] = fmt.Sprintf(`{"metric":{%s},"values":[[1774967400,"%d"],[1774967460,"%d"]]}`, labels[i], i+1, i+1)
+	}
+	return `{"status":"success","data":{"resultType":"matrix","result":[` + strings.Join(labels, ",") + `]}}`
+}
+
+// Each expected column is written as its kind, its consumer group if any, and its first value.
+func TestReadIdentifiesColumnKinds(t *testing.T) {
+	t.Parallel()
+	const lag = `"__name__":"kafka_consumergroup_lag",`
+	for _, c := range []struct {
+		text, declaredKind string
+		want               string
+	}{
+		{"0,100,5,3\n60,100,5,3\n", "", "records in 100, lag 5, members 3"},
+		{"time,messages in,out,group lag,pods\n0,1,1,1,1\n", "", "records in 1, lag 1, members 1"},
+		{"time,in,Consumer lag (s)\n0,1,45\n", "", "records in 1, lag in time 45"},
+		{"time,in,lag (k)\n0,1,3.5\n", "", "records in 1, lag 3500"},
+		{"time,in,Deploy flag,Lag (messages)\n0,1,1,7\n", "", "records in 1, lag 7"},
+		{"time,in,records-lag-max,Lag\n0,1,2,7\n", "", "records in 1, lag of the worst partition 2, lag 7"},
+		{"Zeit;MB/s eingehend;Rückstand (Sekunden);Mitglieder\n0;1,5;2;3\n", "", "bytes in 1.5e+06, lag in time 2, members 3"},
+		{"time,lag\n0,45 s\n", "", "lag in time 45"},
+		{"time,lag history,lag search,lag\n0,1,2,3\n", "", "lag of history 1"},
+		{"time,lag history,lag history-eu\n0,1,2\n", "", "lag of history 1, lag of history-eu 2"},
+		{prometheusResponse(lag+`"partition":"0"`, lag+`"partition":"1"`), "", "lag 3"},
+		{prometheusResponse(lag+`"consumergroup":"history"`, lag+`"consumergroup":"search"`), "", "lag of history 1"},
+		{prometheusResponse(`"__name__":"kafka_consumergroup_group_lag_seconds","partition":"0"`, `"__name__":"kafka_consumergroup_group_lag_seconds","partition":"1"`), "", "lag in time 2"},
+		{prometheusResponse(""), "lag", "lag 1"},
+		{prometheusResponse(""), "records", "records in 1"},
+		{prometheusResponse(""), "records.generated", "records in 1"},
+		{prometheusResponse(""), "bytes", "bytes in 1"},
+		{prometheusResponse(""), "members", "members 1"},
+		{prometheusResponse(""), "lag_time", "lag in time 1"},
+		{prometheusResponse(`"consumergroup":"history"`, `"consumergroup":"search"`), "lag", "lag of history 1"},
+		{"time,MaxOffsetLag,SumOffsetLag,EstimatedMaxTimeLag\n0,1,2,3\n", "", "lag of the worst partition 1, lag 2, lag in time 3"},
+		{prometheusResponse(`"__name__":"kafka_consumer_fetch_manager_records_lag_max","client_id":"a"`, `"__name__":"kafka_consumer_fetch_manager_records_lag_max","client_id":"b"`), "", "lag of the worst partition 2"},
+		{prometheusResponse(`"__name__":"kafka_consumer_fetch_manager_records_lag_max","partition":"0"`, `"__name__":"kafka_consumer_fetch_manager_records_lag_max","partition":"1"`), "", "lag 3"},
+		{"time,orders\n0,9\n", "lag", "lag 9"},
+		{"Time,history,search\n0,9,8\n", "lag", "lag of history 9"},
+		{"time,orders (k)\n0,9\n", "lag", "lag 9000"},
+		{"time,in,lag (ms),cpu\n0,1,2000,3\n", "lag", "lag in time 2"},
+	} {
+		kind, path := CutKindPrefix(strings.TrimPrefix(c.declaredKind+"=m", "="))
+		m, err := Read(path, []byte(c.text), kind, []string{"history", "history-eu"})
+		if err != nil || path != "m" {
+			t.Errorf("%s as %q: %v", c.text, c.declaredKind, err)
+			continue
+		}
+		var got []string
+		for _, column := range m.Columns {
+			description := column.Kind.String()
+			if column.Group != "" {
+				description += " of " + column.Group
+			}
+			got = append(got, fmt.Sprintf("%s %g", description, column.values[0]))
+		}
+		if description := strings.Join(got, ", "); description != c.want {
+			t.Errorf("%s as %q has %s; want %s", c.text, c.declaredKind, description, c.want)
+		}
+	}
+}
+
+func TestReadRejectsAmbiguousFiles(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ text, declaredKind, want string }{
+		{"time,lag a,lag b\n0,1,1\n", "", `both "lag a" and "lag b" are lag; leave one`},
+		{prometheusResponse(""), "", "an answer to sum(...) or rate(...) has no name; say what it holds, as in --with lag=m: records=, bytes=, lag=, lag.time= or members="},
+		{"time,orders\n0,1\n", "", `it does not say what "orders" is; say what it holds, as in --with lag=m`},
+		{"time,orders,users\n0,1,1\n", "lag", "none of its 2 columns is called lag"},
+		{"time,note\n0,\n", "", "there are no numbers beside the times"},
+		{"time,lag\n0,5 MB\n", "", "have a unit that it cannot have"},
+	} {
+		kind, path := CutKindPrefix(strings.TrimPrefix(c.declaredKind+"=m", "="))
+		if _, err := Read(path, []byte(c.text), kind, nil); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s as %q: %v; want %q", c.text, c.declaredKind, err, c.want)
+		}
+	}
+}

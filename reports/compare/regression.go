@@ -1,0 +1,74 @@
+package compare
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// computeGeometricMeans computes the geometric mean of B/A for each group, as benchstat does. It
+// includes the rows for which lower is better and both estimates are positive.
+func (c *Comparison) computeGeometricMeans() {
+	var groups []string
+	byGroup := map[string]*GeometricMean{}
+	logSums := map[string]float64{}
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		if r.BetterDirection != scenario.LessIsBetter.String() || r.DuplicateOf != "" {
+			continue
+		}
+		if byGroup[r.Group] == nil {
+			byGroup[r.Group] = &GeometricMean{Group: r.Group}
+			groups = append(groups, r.Group)
+		}
+		byGroup[r.Group].TotalRows++
+		if relative := float64(r.RelativeChange); !math.IsNaN(relative) {
+			byGroup[r.Group].IncludedRows++
+			logSums[r.Group] += math.Log1p(relative)
+		}
+	}
+	for _, group := range groups {
+		m := byGroup[group]
+		if m.IncludedRows < 2 {
+			continue // the mean of a single row would only repeat that row
+		}
+		m.Ratio = toFigure(math.Exp(logSums[group] / float64(m.IncludedRows)))
+		c.GeometricMeans = append(c.GeometricMeans, *m)
+	}
+}
+
+// checkRegressions marks the rows that are significantly worse by more than percent, and stores the
+// overall verdict in c.Gate.
+func (c *Comparison) checkRegressions(rows []*workingRow, percent float64) {
+	g := &GateResult{TolerancePercent: percent, Verdict: GateNoData, Regressions: []string{}}
+	c.Gate = g
+	hasEnoughRuns := false
+	for i, r := range rows {
+		if r.direction == scenario.NoDirection || r.DuplicateOf != "" {
+			continue
+		}
+		hasEnoughRuns = hasEnoughRuns || r.minPValue*float64(max(c.TestedRows, 1)) <= c.Alpha
+		if r.Verdict == Worse && 100*r.relativeRegression() > percent {
+			c.Rows[i].IsRegression = true
+			g.Regressions = append(g.Regressions, r.Title())
+		}
+	}
+	limit := ""
+	if percent > 0 {
+		limit = fmt.Sprintf(" by more than %s %%", result.FormatNumber(percent))
+	}
+	switch {
+	case len(g.Regressions) > 0:
+		g.Verdict = GateFail
+		g.Message = fmt.Sprintf("B is worse than A%s in %s.", limit, strings.Join(g.Regressions, ", "))
+	case c.IsSameRun:
+		g.Verdict, g.Message = GatePass, "A and B are one run."
+	case !hasEnoughRuns:
+		g.Message = "There are too few runs to see anything get worse."
+	default:
+		g.Verdict, g.Message = GatePass, "Nothing is seen to be worse in B than in A"+limit+"."
+	}
+}

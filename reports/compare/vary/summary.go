@@ -1,0 +1,218 @@
+package vary
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// RunNames returns a short display name for each run, given its value for each key. With one key
+// the name is the value; with several it lists each key and value.
+func RunNames(keys []string, values [][]string) []string {
+	names := make([]string, len(values))
+	for k, key := range keys {
+		all := make([]string, len(values))
+		for i := range values {
+			all[i] = values[i][k]
+		}
+		for i, name := range shortNames(all) {
+			label := strings.Replace(shortKey(key), "replication_factor", "RF", 1) // abbreviate to leave room for the other columns
+			switch {
+			case len(keys) == 1:
+				names[i] = name
+			case k == 0:
+				names[i] = label + " " + name
+			default:
+				names[i] += ", " + label + " " + name
+			}
+		}
+	}
+	return names
+}
+
+// NameHeading returns the heading of the table column that holds the row names.
+func (t *Table) NameHeading() string {
+	if len(t.Keys) == 1 {
+		return shortKey(t.Keys[0])
+	}
+	return "values"
+}
+
+// shortKey returns the last component of a key path. A Kafka setting is kept whole, although its
+// name contains dots.
+func shortKey(key string) string {
+	for _, separator := range []string{".config.", ".client_options.", ".hardware."} {
+		if _, setting, found := strings.Cut(key, separator); found {
+			return setting
+		}
+	}
+	return key[strings.LastIndexByte(key, '.')+1:]
+}
+
+// Legend returns a "name: value" line for each value that the table shows under an abbreviated
+// name.
+func (t *Table) Legend() []string {
+	var out []string
+	for k := range t.Keys {
+		var values []string
+		for i := range t.Rows {
+			values = append(values, t.Rows[i].Values[k])
+		}
+		for i, name := range shortNames(values) {
+			if name != values[i] && !slices.Contains(values[:i], values[i]) {
+				out = append(out, name+": "+values[i])
+			}
+		}
+	}
+	return out
+}
+
+// Summary returns the recommendation and its trade-offs as text. For the yearly model, it also
+// describes the cost of durability.
+func (t *Table) Summary() string {
+	overview, tradeOffs := []string{t.describeDurabilityChoice(), t.describePassingOptions()}, t.describeTradeOffs()
+	sentences := slices.Concat(overview, tradeOffs)
+	if first := t.describeRecommendation(); first != "" {
+		sentences = slices.Concat([]string{first}, tradeOffs, overview)
+	}
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+// describePassingOptions describes which options meet all objectives, and for which ones that is
+// uncertain.
+func (t *Table) describePassingOptions() string {
+	subject := fmt.Sprintf("the %d values of %s", len(t.Rows), t.Keys[0])
+	if len(t.Keys) > 1 {
+		subject = fmt.Sprintf("the %d combinations of %s", len(t.Rows), strings.Join(t.Keys, " and "))
+	}
+	if t.Rows[0].Verdict == "" {
+		return "These are " + subject + ". The scenario has no objectives, so that none of them can be said to be enough."
+	}
+	text, until := "None of "+subject+" surely meets all objectives"+t.describeAlwaysFailing()+"."+t.describeClosestOption(), len(t.Rows)
+	if t.FirstPassing != nil {
+		until = *t.FirstPassing
+		text = "Of " + subject + ", " + t.Name(until) + " is the first that meets all objectives." + t.describeFewestConsumerHours()
+		if t.describeRecommendation() != "" {
+			text = fmt.Sprintf("Options that meet all objectives: %d of %d.", len(t.passingRows()), len(t.Rows)) + t.describeFewestConsumerHours()
+		}
+	}
+	var inconclusive, acksZero []string
+	for i := range t.Rows[:until] {
+		switch v := t.Rows[i].Verdict; {
+		case v == result.NoData.String() && usesAcksZero(&t.Runs[i]):
+			acksZero = append(acksZero, t.Name(i))
+		case v == result.Inconclusive.String() || v == result.NoData.String():
+			inconclusive = append(inconclusive, t.Name(i))
+		}
+	}
+	if len(inconclusive) > 0 {
+		text += " Whether " + strings.Join(inconclusive, ", ") + " does cannot be said yet: more runs may tell."
+	} else if len(acksZero) == 0 {
+		text = strings.Replace(text, " surely ", " ", 1)
+	}
+	if len(acksZero) > 0 {
+		text += " Whether " + strings.Join(acksZero, ", ") + " does cannot be said: with acks=0 nobody is told what is lost."
+	}
+	return text
+}
+
+func (t *Table) failsInAllRows(objective int) bool {
+	return !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Objectives[objective].Verdict != result.Fail.String() })
+}
+
+// describeAlwaysFailing returns a clause that names the objectives that every option fails, or ""
+// if there are none.
+func (t *Table) describeAlwaysFailing() string {
+	var all []string
+	for k, o := range t.Rows[0].Objectives {
+		if t.failsInAllRows(k) {
+			all = append(all, o.Expression)
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	return ": each fails " + strings.Join(all, " and ")
+}
+
+// describeClosestOption names the option that comes closest to meeting the first objective that all
+// options fail. If several are about equally close, it names the first. It returns "" if the
+// options hardly differ.
+func (t *Table) describeClosestOption() string {
+	for k := range t.Runs[0].Spec.Objectives {
+		if !t.failsInAllRows(k) {
+			continue
+		}
+		gaps := make([]float64, len(t.Rows))
+		for i := range t.Rows {
+			gaps[i] = math.Abs(float64(t.Rows[i].Objectives[k].Observed) - t.Runs[i].Spec.Objectives[k].Value)
+		}
+		threshold := slices.Min(gaps) * (1 + notableDifference)
+		if !(slices.Max(gaps) > threshold) { // also true if a value is NaN
+			return ""
+		}
+		row := slices.IndexFunc(gaps, func(gap float64) bool { return gap <= threshold })
+		o := t.Rows[row].Objectives[k]
+		return fmt.Sprintf(" The closest is %s, with %s.", t.optionLabel(row), result.FormatQuantity(float64(o.Observed), o.Unit))
+	}
+	return ""
+}
+
+// describeFewestConsumerHours names the passing option that needs the fewest consumer hours. It
+// returns "" if the recommended option needs about as few.
+func (t *Table) describeFewestConsumerHours() string {
+	k := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Unit == "member-seconds" })
+	if k < 0 {
+		return ""
+	}
+	hours := func(i int) float64 { return float64(t.Rows[i].Figures[k]) }
+	best, _ := t.minMaxRows(t.passingRows(), hours)
+	if !(hours(best) < hours(*t.Recommended)*(1-minorDifference)) {
+		return ""
+	}
+	return " Of those that do, " + t.Name(best) + " takes the fewest member-hours."
+}
+
+// ConstantFigures returns the title and value of each column that is equal in all runs and not used
+// by an objective.
+func (t *Table) ConstantFigures() []string {
+	var out []string
+	for k := range t.Columns {
+		if c := &t.Columns[k]; c.IsConstant && c.Name != totalLostColumnName {
+			out = append(out, c.Title+" "+t.FormatCell(0, k))
+		}
+	}
+	return out
+}
+
+// IsShown reports whether a column appears in human-readable tables. They omit columns that are
+// equal in all rows or repeat another column, and the sum of silently lost and rejected records.
+func (t *Table) IsShown(column int) bool {
+	c := &t.Columns[column]
+	repeats := c.Name == "records.lost.acked" &&
+		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsConstant }) &&
+		!slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Figures[column] != r.Losses.Silent && !math.IsNaN(float64(r.Losses.Silent)) })
+	return !c.IsConstant && !repeats && c.Name != totalLostColumnName
+}
+
+// FormatCell formats the value in a row and column. A lower bound, such as the nines of a run
+// without losses, is prefixed with "≥".
+func (t *Table) FormatCell(row, column int) string {
+	c, value := &t.Columns[column], float64(t.Rows[row].Figures[column])
+	text := c.FormatValue(value)
+	if m, found := t.Runs[row].Set.Metric(c.Metric); found && m.Bound && !math.IsNaN(value) { // the value is NaN if a proof made measuring it unnecessary
+		return "≥ " + text
+	}
+	return text
+}
+
+// FormatValue formats a value in the column's unit.
+func (c *Column) FormatValue(value float64) string {
+	if c.Unit == "member-seconds" || c.Unit == "node-seconds" { // shown in hours, as the column heading states
+		return result.FormatNumber(value / 3600)
+	}
+	return result.FormatQuantity(value, c.Unit)
+}

@@ -1,0 +1,366 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A fixContext holds the scenario, the cluster and the consumer group for which fixes are
+// suggested.
+type fixContext struct {
+	spec    *scenario.Spec
+	cluster *scenario.Cluster
+	group   *scenario.Group // nil if the problem does not concern a group
+}
+
+func newFixContext(spec *scenario.Spec, group *scenario.Group) *fixContext {
+	if group == nil {
+		return &fixContext{spec: spec, cluster: &spec.Clusters[0]}
+	}
+	return &fixContext{spec: spec, cluster: &spec.Clusters[group.Cluster], group: group}
+}
+
+// A fixCandidate suggests fixes that often reduce certain metrics. Only a simulation shows whether
+// they help in a given scenario.
+type fixCandidate struct {
+	metricPrefixes []string // names or name prefixes of the metrics that it may reduce
+	suggest        func(*fixContext) []Fix
+}
+
+// fixCandidates returns all candidates, the most promising first, because a small budget allows
+// testing only the first few.
+func fixCandidates() []fixCandidate {
+	const lost, latency, requests = "records.lost.", "produce.latency", "requests."
+	return []fixCandidate{
+		{[]string{requests}, suggestShorterCallTimeout},
+		{[]string{requests}, suggestMoreThreads},
+		{[]string{requests}, suggestRespondingBeforeAck},
+		{[]string{requests}, suggestMoreInstances},
+		{[]string{requests}, suggestLargerRetryBuffer},
+		{[]string{requests}, suggestRequestRetries},
+		{[]string{requests}, suggestLongerCallerTimeout},
+		{[]string{"records.lost.acked", "records.lost.unconfirmed", MetricLossBound}, suggestAcksAll},
+		{[]string{MetricStall, lost, MetricLag, latency}, suggestRestartPause},
+		{[]string{MetricLag, "records.lost.buffer", "records.lost.expired", latency}, suggestLargerQuotas},
+		{[]string{MetricLag}, suggestShorterFetchWait},
+		{[]string{MetricLag}, suggestSpareNodes},
+		{[]string{MetricLag}, suggestDeadLetterTopic},
+		{[]string{MetricLag}, suggestRetryTopic},
+		{[]string{MetricLag}, suggestFewerRetries},
+		{[]string{MetricLag}, suggestStandbyReplicas},
+		{[]string{MetricLag}, suggestFasterWarmups},
+		{[]string{MetricLag}, suggestMoreMembers},
+		{[]string{MetricLag}, suggestMoreBackendInstances},
+		{[]string{MetricLag}, suggestAutoscalerChanges},
+		{[]string{"records.lost.buffer", latency, MetricLag}, suggestUnkeyedRecords},
+		{[]string{"records.lost.buffer"}, suggestLargerBuffer},
+		{[]string{MetricLag}, suggestLeaveGroupOnClose},
+		{[]string{MetricLag}, suggestCooperativeRebalancing},
+		{[]string{MetricStall, lost, latency}, suggestMoreControllers},
+		{[]string{MetricLag}, suggestReplicatedOffsetsTopic},
+		{[]string{MetricStall, lost, latency}, suggestShorterRequestTimeout},
+		{[]string{MetricStall, MetricLag, lost, latency}, suggestShorterBrokerSession},
+		{[]string{MetricLag}, suggestShorterConsumerSession},
+		{[]string{MetricStall, "records.lost.buffer", "records.lost.expired"}, suggestSecondReplica},
+	}
+}
+
+// CommonFixes returns untested fixes that often reduce a metric. group is the affected consumer
+// group, or nil. A candidate may suggest one fix per producer, so the first fix of every candidate
+// is listed before the remaining ones.
+func CommonFixes(spec *scenario.Spec, metric string, group *scenario.Group) []Fix {
+	s := newFixContext(spec, group)
+	var first, others []Fix
+	for _, r := range fixCandidates() {
+		if !slices.ContainsFunc(r.metricPrefixes, func(prefix string) bool { return strings.HasPrefix(metric, prefix) }) {
+			continue
+		}
+		if suggested := r.suggest(s); len(suggested) > 0 {
+			first, others = append(first, suggested[0]), append(others, suggested[1:]...)
+		}
+	}
+	return append(first, others...)
+}
+
+// clusterOverrides returns a single override for a key of the cluster.
+func (s *fixContext) clusterOverrides(key string, value any) []scenario.Override {
+	return []scenario.Override{clusterOverride(s.cluster, key, value)}
+}
+
+// groupOverrides returns a single override for a key of the group.
+func (s *fixContext) groupOverrides(key string, value any) []scenario.Override {
+	return []scenario.Override{{Path: "consumers." + s.group.Name + "." + key, Value: formatSettingValue(value)}}
+}
+
+// suggestMoreMembers suggests group sizes at which the busiest consumer has fewer partitions.
+func suggestMoreMembers(s *fixContext) []Fix {
+	if s.group == nil || s.group.Autoscaler != nil {
+		return nil
+	}
+	d := newGroupDemand(s.spec, s.group)
+	var fixes []Fix
+	for _, pods := range d.largerPodCounts(s.group.InitialPods()) {
+		each := "one partition each"
+		if most := d.maxPartitionsForPods(pods); most > 1 {
+			each = fmt.Sprintf("at most %d partitions each", most)
+		}
+		fixes = append(fixes, Fix{
+			Description: fmt.Sprintf("%s of %s instead of %d, with %s", s.group.FormatSize(pods), s.group.Name, s.group.InitialPods(), each),
+			TradeOff:    "those processes, and a rebalance when they join", Overrides: s.groupOverrides("members", s.group.MembersValue(pods)),
+		})
+	}
+	return fixes
+}
+
+// suggestAutoscalerChanges suggests a higher minimum or maximum for the group's autoscaler, and
+// KEDA settings that let it scale up to the partition count.
+func suggestAutoscalerChanges(s *fixContext) []Fix {
+	if s.group == nil || s.group.Autoscaler == nil {
+		return nil
+	}
+	a, d := s.group.Autoscaler, newGroupDemand(s.spec, s.group)
+	var fixes []Fix
+	if even := "ensure_even_distribution_of_partitions"; a.Kind == "keda" && a.Metric == "lag" && !a.Flags[even] && !a.Flags["limit_to_partitions_with_lag"] {
+		fixes = append(fixes, Fix{
+			Description: "ensureEvenDistributionOfPartitions in KEDA's trigger for " + s.group.Name + ", which does not stop a few members short of the partitions",
+			TradeOff:    "larger steps", Overrides: s.groupOverrides("autoscaler."+even, true),
+		})
+		if tolerancePercent := 100 / max(1, d.partitions); tolerancePercent > 0 && tolerancePercent < 10 { // the HPA's default is 10 percent
+			fixes = append(fixes, Fix{
+				Description: fmt.Sprintf("a tolerance of %d %% in the scaleUp of KEDA's HPA for %s, which does not stop a few members short of the partitions", tolerancePercent, s.group.Name),
+				TradeOff:    "more changes, with a rebalance each", Overrides: s.groupOverrides("autoscaler.tolerance", float64(tolerancePercent)/100),
+			})
+		}
+	}
+	sizes := d.largerPodCounts(a.Max)
+	for _, newMax := range sizes[:min(2, len(sizes))] { // the second size has headroom for late scaling
+		fixes = append(fixes, Fix{
+			Description: fmt.Sprintf("up to %s of %s instead of %d", s.group.FormatSize(newMax), s.group.Name, a.Max),
+			TradeOff:    "those processes, while the load is high", Overrides: s.groupOverrides("autoscaler.max", newMax),
+		})
+	}
+	if newMin := d.largerAutoscalerMin(); newMin > a.Min {
+		overrides := s.groupOverrides("autoscaler.min", newMin)
+		if s.group.InitialPods() < newMin { // the group must start with at least the minimum
+			overrides = append(overrides, s.groupOverrides("members", s.group.MembersValue(newMin))...)
+		}
+		fixes = append(fixes, Fix{
+			Description: fmt.Sprintf("at least %s of %s instead of %d, so that fewer have to be started when the load rises", s.group.FormatSize(newMin), s.group.Name, a.Min),
+			TradeOff:    "those processes, also while the load is low", Overrides: overrides,
+		})
+	}
+	return fixes
+}
+
+// suggestAcksAll suggests acks=all, with enough replicas to make it effective, for each producer
+// that does not yet wait for two replicas.
+func suggestAcksAll(s *fixContext) []Fix {
+	t := explainer{Log: &eventlog.Log{Spec: s.spec}}
+	var fixes []Fix
+	for i := range s.spec.Producers {
+		p := &s.spec.Producers[i]
+		hasLowMinISR := func(topic int) bool { return s.spec.Topics[topic].Config.MinInsyncReplicas < safeReplicationFactor-1 }
+		if p.Config.Acks == scenario.AcksAll && !slices.ContainsFunc(p.TopicIndexes(), hasLowMinISR) {
+			continue
+		}
+		fixes = append(fixes, Fix{
+			Description: "acks=all with min.insync.replicas of 2 for producer " + p.Name,
+			TradeOff:    "each acknowledgement waits for the slowest replica in sync", Overrides: t.acksAllOverrides(p),
+		})
+	}
+	return fixes
+}
+
+// ceilDiv returns total / n, rounded up.
+func ceilDiv(total, n int) int { return (total + n - 1) / n }
+
+// suggestRestartPause suggests a pause in a rolling restart, so that each broker catches up before
+// the next one stops.
+func suggestRestartPause(s *fixContext) []Fix {
+	const minPause = 30 * time.Second
+	var fixes []Fix
+	for i := range s.spec.Faults {
+		if f := &s.spec.Faults[i]; f.Kind == scenario.RollingRestart && f.Pause < minPause {
+			fixes = append(fixes, Fix{
+				Description: "a pause of 30 s between restarts, so that each broker is in sync again before the next one stops",
+				TradeOff:    "the restart of the whole cluster takes longer",
+				Overrides:   []scenario.Override{{Path: fmt.Sprintf("faults.%d.pause", i), Value: "30 s"}},
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestMoreControllers suggests three dedicated controllers, which keep a majority when one is
+// down and do not fail together with a broker.
+func suggestMoreControllers(s *fixContext) []Fix {
+	if s.cluster.Controllers >= safeReplicationFactor {
+		return nil
+	}
+	return []Fix{{
+		Description: "three controllers on machines of their own: two are a majority when one is down",
+		TradeOff:    "those machines", Overrides: s.clusterOverrides("controllers", safeReplicationFactor),
+	}}
+}
+
+// suggestSecondReplica suggests giving each unreplicated topic a follower that can take over.
+func suggestSecondReplica(s *fixContext) []Fix {
+	t := explainer{Log: &eventlog.Log{Spec: s.spec}}
+	var fixes []Fix
+	for i := range s.spec.Topics {
+		if topic := &s.spec.Topics[i]; topic.ReplicationFactor == 1 {
+			fixes = append(fixes, Fix{
+				Description: "a replication_factor of 2 for topic " + topic.Name + ": a follower takes over when the leader fails",
+				TradeOff:    "twice the disk space, and the replication traffic", Overrides: t.replicationFactorOverrides(topic, 2),
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestReplicatedOffsetsTopic suggests three replicas for __consumer_offsets, so that a group
+// still has a coordinator when a broker dies.
+func suggestReplicatedOffsetsTopic(s *fixContext) []Fix {
+	current := s.cluster.Config.OffsetsReplicationFactor
+	if current >= safeReplicationFactor || len(s.cluster.Brokers) < safeReplicationFactor {
+		return nil
+	}
+	return []Fix{{
+		Description: fmt.Sprintf("offsets.topic.replication.factor=3 instead of %d: another broker takes over the groups of a dead one", current),
+		TradeOff:    "a little disk; where __consumer_offsets exists already, its partitions have to be reassigned",
+		Overrides:   s.clusterOverrides("config.offsets.topic.replication.factor", safeReplicationFactor),
+	}}
+}
+
+// suggestShorterRequestTimeout suggests a request timeout that makes producers abandon an
+// unresponsive broker sooner.
+func suggestShorterRequestTimeout(s *fixContext) []Fix {
+	const minTimeout = 2 * time.Second
+	var fixes []Fix
+	for i := range s.spec.Producers {
+		p := &s.spec.Producers[i]
+		current := p.Config.RequestTimeout
+		shorter := max(minTimeout, current/6).Round(time.Second)
+		if shorter > current/2 {
+			continue
+		}
+		fixes = append(fixes, Fix{
+			Description: fmt.Sprintf("a request timeout of %s of producer %s instead of %s: it gives up a broker that does not respond sooner", formatDuration(shorter), p.Name, formatDuration(current)),
+			TradeOff:    "a slow answer is taken for a lost one, and the batch is sent again: without idempotence it may be written twice",
+			Overrides:   []scenario.Override{requestTimeoutOverride(p, shorter)},
+		})
+	}
+	return fixes
+}
+
+// suggestLargerBuffer suggests a larger buffer.memory for Java producers, to hold the records that
+// arrive during a stall.
+func suggestLargerBuffer(s *fixContext) []Fix {
+	const growthFactor = 8
+	var fixes []Fix
+	for i := range s.spec.Producers {
+		p := &s.spec.Producers[i]
+		if p.Client != scenario.Java {
+			continue
+		}
+		fixes = append(fixes, Fix{
+			Description: fmt.Sprintf("%d times the buffer.memory of producer %s", growthFactor, p.Name),
+			TradeOff:    "so much memory in each instance, and records that arrive later",
+			Overrides:   []scenario.Override{producerSetting(p, "buffer.memory", growthFactor*p.Config.BufferMemory)},
+		})
+	}
+	return fixes
+}
+
+// suggestUnkeyedRecords suggests records without keys, so that producers can choose responsive
+// partitions.
+func suggestUnkeyedRecords(s *fixContext) []Fix {
+	var fixes []Fix
+	for i := range s.spec.Producers {
+		if p := &s.spec.Producers[i]; p.Keys.Count > 0 {
+			fixes = append(fixes, Fix{
+				Description: fmt.Sprintf("records of producer %s without keys: they go to the partitions that answer", p.Name),
+				TradeOff:    "records that belong together are in several partitions, and lose their order",
+				Overrides:   []scenario.Override{{Path: "producers." + p.Name + ".keys", Value: "none"}},
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestShorterBrokerSession suggests a shorter broker.session.timeout.ms, so that a dead broker
+// is fenced sooner.
+func suggestShorterBrokerSession(s *fixContext) []Fix {
+	current := s.cluster.Config.SessionTimeout
+	shorter, isWorthwhile := shorterBrokerSessionTimeout(&s.cluster.Config)
+	if !isWorthwhile {
+		return nil
+	}
+	return []Fix{{
+		Description: fmt.Sprintf("broker.session.timeout.ms of %s instead of %s: a dead broker is fenced sooner", formatDuration(shorter), formatDuration(current)),
+		TradeOff:    "a broker that pauses for so long (garbage collection, a slow disk) loses its leaders",
+		Overrides:   s.clusterOverrides("config.broker.session.timeout.ms", shorter),
+	}}
+}
+
+// suggestLeaveGroupOnClose suggests that consumers leave their group when they close, which Kafka
+// Streams does not do by default.
+func suggestLeaveGroupOnClose(s *fixContext) []Fix {
+	if s.group == nil || !s.group.Config.StaysOnClose {
+		return nil
+	}
+	return []Fix{{
+		Description: fmt.Sprintf("internal.leave.group.on.close=true for %s: others get the partitions of a member at once that closes", s.group.Name),
+		TradeOff:    "partitions move at each restart, and with them the state that members keep",
+		Overrides:   []scenario.Override{groupSetting(s.group, "internal.leave.group.on.close", true)},
+	}}
+}
+
+// suggestShorterConsumerSession suggests a shorter session.timeout.ms, so that a dead member's
+// partitions are reassigned sooner.
+func suggestShorterConsumerSession(s *fixContext) []Fix {
+	if s.group == nil || s.group.Protocol == scenario.ConsumerProtocol {
+		return nil
+	}
+	current := s.group.Config.SessionTimeout
+	shorter := max(s.cluster.Config.GroupMinSessionTimeout, 3*s.group.Config.HeartbeatInterval)
+	if shorter > current*3/4 {
+		return nil
+	}
+	return []Fix{{
+		Description: fmt.Sprintf("session.timeout.ms of %s for %s instead of %s: others get the partitions of a dead member sooner", formatDuration(shorter), s.group.Name, formatDuration(current)),
+		TradeOff:    "a member that pauses for so long loses its partitions, and records are processed again",
+		Overrides:   []scenario.Override{groupSetting(s.group, "session.timeout.ms", shorter)},
+	}}
+}
+
+// suggestShorterMetadataAge suggests a shorter metadata_min_age, so that franz-go consumers find a
+// new leader sooner.
+func suggestShorterMetadataAge(s *fixContext) []Fix {
+	const shortMetadataAge = 250 * time.Millisecond
+	if s.group == nil || s.group.Client != scenario.FranzGo || s.group.Config.MetadataMinAge <= shortMetadataAge {
+		return nil
+	}
+	return []Fix{{
+		Description: fmt.Sprintf("client_options.metadata_min_age of %s for %s instead of %s: its members find a new leader sooner", formatDuration(shortMetadataAge), s.group.Name, formatDuration(s.group.Config.MetadataMinAge)),
+		TradeOff:    "more metadata requests while something is broken; each is small",
+		Overrides:   s.groupOverrides("client_options.metadata_min_age", "250 ms"),
+	}}
+}
+
+// suggestCooperativeRebalancing suggests the cooperative protocol, which lets consumers keep
+// processing while partitions move.
+func suggestCooperativeRebalancing(s *fixContext) []Fix {
+	if s.group == nil || s.group.Protocol != scenario.Eager {
+		return nil
+	}
+	return []Fix{{
+		Description: fmt.Sprintf("the cooperative-sticky assignor for %s: members go on while partitions move", s.group.Name),
+		TradeOff:    "two rolling restarts of the group, to change over", Overrides: s.groupOverrides("protocol", "cooperative"),
+	}}
+}

@@ -1,0 +1,183 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// serviceOverride returns an override for a key of a service.
+func serviceOverride(v *scenario.Service, key string, value any) scenario.Override {
+	return scenario.Override{Path: "services." + v.Name + "." + key, Value: fmt.Sprint(value)}
+}
+
+// suggestMoreThreads suggests more threads for services that call other services. Threads that
+// mostly wait are cheap.
+func suggestMoreThreads(s *fixContext) []Fix {
+	const growthFactor = 4
+	var fixes []Fix
+	for i := range s.spec.Services {
+		if v := &s.spec.Services[i]; len(v.Calls) > 0 {
+			fixes = append(fixes, Fix{
+				Description: fmt.Sprintf("%d threads in each instance of %s instead of %d", growthFactor*v.Threads, v.Name, v.Threads),
+				TradeOff:    "their memory, and more calls at a time for the services that they wait for",
+				Overrides:   []scenario.Override{serviceOverride(v, "threads", growthFactor*v.Threads)},
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestShorterCallTimeout suggests a shorter timeout and a retry, so that threads try another
+// instance instead of waiting for a slow one.
+func suggestShorterCallTimeout(s *fixContext) []Fix {
+	p99 := estimateP99Latencies(s.spec)
+	var fixes []Fix
+	for i := range s.spec.Services {
+		v := &s.spec.Services[i]
+		if len(v.Calls) == 0 {
+			continue
+		}
+		slowestCall := time.Duration(0)
+		for _, to := range v.Calls {
+			slowestCall = max(slowestCall, p99[to])
+		}
+		shorter := max(10*time.Millisecond, (2 * slowestCall).Round(10*time.Millisecond))
+		if shorter > v.Timeout/2 {
+			continue
+		}
+		overrides := []scenario.Override{serviceOverride(v, "timeout", fmt.Sprintf("%dms", shorter.Milliseconds()))}
+		if v.Retries == 0 {
+			overrides = append(overrides, serviceOverride(v, "retries", 1))
+		}
+		fixes = append(fixes, Fix{
+			Description: fmt.Sprintf("a timeout of %s for the calls of %s instead of %s: it tries the next instance sooner", formatDuration(shorter), v.Name, formatTimeout(v.Timeout)),
+			TradeOff:    "more calls while a service is slow, which can keep it down if all of it is", Overrides: overrides,
+		})
+	}
+	return fixes
+}
+
+// estimateP99Latencies estimates the 99th percentile latency of each service without faults,
+// including its downstream calls.
+func estimateP99Latencies(spec *scenario.Spec) []time.Duration {
+	latencies := make([]time.Duration, len(spec.Services)) // 0 means not yet computed
+	var estimate func(i int) time.Duration
+	estimate = func(i int) time.Duration {
+		if latencies[i] > 0 {
+			return latencies[i]
+		}
+		v := &spec.Services[i]
+		sum := 1 + v.Time.Time + 2*v.Network
+		switch v.Time.Distribution {
+		case scenario.ExponentialTime:
+			sum += 4 * v.Time.Time // p99 is ln(100) times the mean
+		case scenario.LognormalTime:
+			sum += v.Time.P99 - v.Time.Time
+		case scenario.FixedTime:
+		}
+		for _, to := range v.Calls {
+			sum = min(sum+estimate(to), scenario.Forever/4)
+		}
+		latencies[i] = sum
+		return sum
+	}
+	for i := range spec.Services {
+		estimate(i)
+	}
+	return latencies
+}
+
+// suggestMoreInstances suggests more instances of the services that call no other service and so do
+// the actual work.
+func suggestMoreInstances(s *fixContext) []Fix {
+	return suggestDoubledInstances(s, func(int) bool { return true })
+}
+
+func suggestDoubledInstances(s *fixContext, include func(service int) bool) []Fix {
+	var fixes []Fix
+	for i := range s.spec.Services {
+		if v := &s.spec.Services[i]; len(v.Calls) == 0 && include(i) {
+			fixes = append(fixes, Fix{
+				Description: fmt.Sprintf("%d instances of %s instead of %d", 2*v.Instances, v.Name, v.Instances),
+				TradeOff:    "those machines", Overrides: []scenario.Override{serviceOverride(v, "instances", 2*v.Instances)},
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestMoreBackendInstances suggests more instances of the backend services that a consumer group
+// depends on.
+func suggestMoreBackendInstances(s *fixContext) []Fix {
+	if s.group == nil {
+		return nil
+	}
+	calls := s.spec.CallFanOut(s.group.Processing.Calls...)
+	return suggestDoubledInstances(s, func(service int) bool { return calls[service] > 0 })
+}
+
+// suggestRequestRetries suggests retries, so that a failed request can reach another instance.
+func suggestRequestRetries(s *fixContext) (fixes []Fix) {
+	for i := range s.spec.Requests {
+		if q := &s.spec.Requests[i]; q.Retries == 0 {
+			fixes = append(fixes, Fix{
+				Description: "2 retries for the requests of " + q.Name, TradeOff: "up to three times the calls while a service is slow, which can keep it down",
+				Overrides: []scenario.Override{{Path: "requests." + q.Name + ".retries", Value: "2"}},
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestLongerCallerTimeout suggests a request timeout that exceeds the response time without
+// faults.
+func suggestLongerCallerTimeout(s *fixContext) (fixes []Fix) {
+	p99 := estimateP99Latencies(s.spec)
+	for i := range s.spec.Requests {
+		q := &s.spec.Requests[i]
+		if longer := (2 * p99[q.To]).Round(10 * time.Millisecond); longer > q.Timeout {
+			fixes = append(fixes, Fix{
+				Description: fmt.Sprintf("a timeout of %s for the requests of %s instead of %s", formatDuration(longer), q.Name, formatDuration(q.Timeout)),
+				TradeOff:    "callers wait longer for an answer that may not come",
+				Overrides:   []scenario.Override{{Path: "requests." + q.Name + ".timeout", Value: fmt.Sprintf("%dms", longer.Milliseconds())}},
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestRespondingBeforeAck suggests that a service respond without waiting for Kafka's
+// acknowledgement.
+func suggestRespondingBeforeAck(s *fixContext) []Fix {
+	var fixes []Fix
+	for i := range s.spec.Services {
+		if v := &s.spec.Services[i]; v.Acknowledged {
+			fixes = append(fixes, Fix{
+				Description: v.Name + " answers before Kafka has acknowledged the record",
+				TradeOff:    "what an instance has in its memory is lost if it dies", Overrides: []scenario.Override{serviceOverride(v, "answers", "buffered")},
+			})
+		}
+	}
+	return fixes
+}
+
+// suggestLargerRetryBuffer suggests a larger buffer for requests that are waiting to be retried.
+func suggestLargerRetryBuffer(s *fixContext) []Fix {
+	const growthFactor = 10
+	requests := slices.Clone(s.spec.Requests)
+	requests = slices.DeleteFunc(requests, func(q scenario.RequestSource) bool { return q.Buffer == scenario.Unbounded || q.Retries == 0 })
+	fixes := make([]Fix, len(requests))
+	for i := range requests {
+		q := &requests[i]
+		size := growthFactor * max(1, q.Buffer)
+		fixes[i] = Fix{
+			Description: fmt.Sprintf("room for %s requests of %s that wait for a retry instead of %s", formatCount(size), q.Name, formatCount(q.Buffer)),
+			TradeOff:    "their memory, and more retries when the services are back",
+			Overrides:   []scenario.Override{{Path: "requests." + q.Name + ".buffer", Value: fmt.Sprint(size)}},
+		}
+	}
+	return fixes
+}

@@ -1,0 +1,53 @@
+package explain
+
+import (
+	"fmt"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// explainUnansweredInFlow finds the period of a flow model run with the most unanswered requests,
+// and the fault that was active then.
+func explainUnansweredInFlow(set *result.Set, spec *scenario.Spec) (title, why string) {
+	total, _ := set.SeriesByName("requests.total")
+	answered, found := set.SeriesByName("requests.answered")
+	if !found {
+		return "", ""
+	}
+	missing := func(k int) float64 { return total.Mean[k] - answered.Mean[k] }
+	worst := 0
+	for k := range total.Mean {
+		if missing(k) > missing(worst) {
+			worst = k
+		}
+	}
+	first := worst
+	for first > 0 && missing(first-1) > missing(worst)/2 {
+		first--
+	}
+	since := set.Grid.At(max(0, first-1))
+	title = fmt.Sprintf("Most requests had no answer from about %s on.", formatDuration(since))
+	for i := range spec.Faults {
+		if f := &spec.Faults[i]; f.Process == nil && f.At <= set.Grid.At(first) && f.Duration >= since-set.Grid.Step-f.At {
+			return title, fmt.Sprintf("most had no answer when %s at %s", (&result.Fault{Words: spec.DescribeFault(f)}).Describe(), formatDuration(f.At))
+		}
+	}
+	return title, fmt.Sprintf("most had no answer from about %s on, when %s requests came a second", formatDuration(since), result.FormatNumber(result.RoundSignificant(total.Mean[first], 2)))
+}
+
+// MostLaggingGroup returns the group with the largest lag in a run (0-based), or nil if no group
+// lagged.
+func MostLaggingGroup(set *result.Set, spec *scenario.Spec, run int) *scenario.Group {
+	var worst *scenario.Group
+	maxLag := 0.0
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		if m, found := set.Metric(MetricLag + "{group=" + g.Name + "}"); found {
+			if column := m.Column("max"); run < len(column) && column[run] > maxLag {
+				worst, maxLag = g, column[run]
+			}
+		}
+	}
+	return worst
+}

@@ -1,0 +1,101 @@
+package explain
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+)
+
+// SelectRun returns the run (0-based) to explain for a metric: the one with the longest stall or
+// lag, or for other metrics the first one with a positive value. It returns -1 if there is none. If
+// onlyRun is not 0, only that run (1-based) is considered.
+func SelectRun(set *result.Set, metric string, onlyRun int) int {
+	m, ok := set.Metric(metric)
+	if !ok {
+		return -1
+	}
+	column, threshold := "value", 0.0
+	switch metric {
+	case MetricStall:
+		threshold = MinReportedDelay.Seconds()
+	case MetricLag:
+		column, threshold = "max", MinReportedDelay.Seconds()
+	}
+	best, largestValue := -1, 0.0
+	for i, v := range m.Column(column) {
+		if (onlyRun == 0 || i == onlyRun-1) && v > 0 && v >= threshold && (best < 0 || threshold > 0 && v > largestValue) {
+			best, largestValue = i, v
+		}
+	}
+	return best
+}
+
+// MetricsByPriority returns the metrics to explain, the most important first: those behind failed
+// objectives, then losses, stalls, duplicates and lag.
+func MetricsByPriority(set *result.Set) []string {
+	var metrics []string
+	for i := range set.Objectives {
+		if o := &set.Objectives[i]; o.Verdict == result.Fail {
+			metrics = append(metrics, underlyingMetrics(o.Metric)...)
+		}
+	}
+	metrics = append(append(metrics, LossMetrics()...), UnansweredMetrics()...)
+	if result.TooManyInFlight(maxOverRuns(set, MetricOpenRequests), maxOverRuns(set, "requests.total")) {
+		metrics = append(metrics, MetricOpenRequests)
+	}
+	if maxOverRuns(set, MetricLag) > lagPriorityFactor*maxOverRuns(set, MetricStall) {
+		metrics = append(metrics, MetricLag)
+	}
+	return append(append(append(metrics, MetricStall), DuplicateMetrics()...), MetricLag)
+}
+
+// lagPriorityFactor is the factor by which the lag must exceed the longest stall to be explained
+// first. A lost leader causes both.
+const lagPriorityFactor = 3
+
+// maxOverRuns returns the greatest value of a metric over all runs, or 0 if the metric is missing.
+func maxOverRuns(set *result.Set, metric string) float64 {
+	m, ok := set.Metric(metric)
+	if !ok {
+		return 0
+	}
+	return set.EstimateMax(m).Value
+}
+
+// AffectsObjective reports whether a metric that can be explained contributes to the metric of an objective.
+func AffectsObjective(metric, objectiveMetric string) bool {
+	return slices.Contains(underlyingMetrics(objectiveMetric), metric)
+}
+
+// underlyingMetrics returns the explainable metrics that determine the given metric.
+func underlyingMetrics(metric string) []string {
+	name, _ := result.SplitName(metric)
+	switch family, _, _ := strings.Cut(name, "."); {
+	case slices.Contains(ExplainableMetrics(), name):
+		return []string{name}
+	case name == "durability.end_to_end", name == "durability.end_to_end.nines":
+		return LossMetrics()
+	case family == "requests":
+		return UnansweredMetrics()
+	case family == "durability", family == "loss":
+		return []string{eventlog.LostAcked.Metric(), MetricLossBound}
+	case family == "lag", family == "rebalance", name == "delivery.latency", name == "view.age":
+		return []string{MetricLag}
+	case family == "produce", family == "leaderless", family == "leader", strings.HasPrefix(family, "under_"):
+		return []string{MetricStall}
+	}
+	return nil
+}
+
+// LargestMetric returns the one of metrics with the largest mean, or "" if no mean is positive.
+func LargestMetric(set *result.Set, metrics []string) string {
+	best, largestValue := "", 0.0
+	for _, name := range metrics {
+		if m, found := set.Metric(name); found && m.Mean > largestValue {
+			best, largestValue = name, m.Mean
+		}
+	}
+	return best
+}

@@ -1,0 +1,226 @@
+package objectives_test
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// newShopSpec returns a scenario with three topics. Producer checkout writes to orders, which group
+// billing reads. Producer web writes to views, which has no consumer. Group billing-2 reads
+// invoices, which has no producer.
+func newShopSpec(acks scenario.Acks, faults ...scenario.Fault) *scenario.Spec {
+	topic := func(name string) scenario.Topic {
+		return scenario.Topic{Name: name, ReplicationFactor: 3, Config: scenario.TopicConfig{MinInsyncReplicas: 2}}
+	}
+	producer := func(name string, topic int) scenario.Producer {
+		return scenario.Producer{Name: name, Topic: topic, Config: scenario.ProducerConfig{Acks: acks}}
+	}
+	return &scenario.Spec{
+		Clusters:  []scenario.Cluster{{Brokers: make([]scenario.Broker, 3), ELR: true}},
+		Topics:    []scenario.Topic{topic("orders"), topic("views"), topic("invoices")},
+		Producers: []scenario.Producer{producer("checkout", 0), producer("web", 1)},
+		Groups:    []scenario.Group{{Name: "billing", Topics: []int{0}}, {Name: "billing-2", Topics: []int{2}}},
+		Faults:    faults,
+	}
+}
+
+// shopRuns returns n runs of the shop scenario without any loss. checkout and web are the numbers
+// of records that these producers generate, and bound is the loss bound.
+func shopRuns(n int, checkout, web, bound float64) []*resulttest.RunBuilder {
+	runs := make([]*resulttest.RunBuilder, n)
+	for i := range runs {
+		r := resulttest.NewRunBuilder().Count("delivered", checkout+web).Count("acked", checkout+web).
+			Value("records.generated{producer=checkout}", checkout).Value("records.generated{producer=web}", web).
+			Value("loss.bound.acked", bound).Value("produce.stall", 0).Ratio("produce.availability{topic=invoices}", 60, 60)
+		for _, label := range []string{"{topic=orders}", "{topic=views}", "{topic=invoices}", "{producer=checkout}"} {
+			r.Value("records.lost.acked"+label, 0).Value("loss.bound.acked"+label, bound).Value("records.lost.retention"+label, 0)
+		}
+		for _, label := range []string{"", "{group=billing}", "{group=billing-2}"} {
+			r.Distribution("lag.time"+label, 0, 0)
+		}
+		runs[i] = r
+	}
+	return runs
+}
+
+// evaluateOnRuns evaluates a list of objectives on the given runs of a scenario.
+func evaluateOnRuns(t *testing.T, origin result.Origin, spec *scenario.Spec, runs []*resulttest.RunBuilder, list ...scenario.Objective) []result.ObjectiveResult {
+	t.Helper()
+	h := resulttest.SampleHeader()
+	h.Origin = origin
+	spec.Objectives = list
+	return objectives.Evaluate(resulttest.NewSet(t, h, runs...), spec)
+}
+
+func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
+	t.Parallel()
+	greatest := scenario.AggregateMax
+	for _, c := range []struct {
+		name          string
+		checkout, web float64
+		objective     scenario.Objective
+		wantReason    string // "" if the metric has data
+	}{
+		{"both write", 9, 9, plainObjective("records.lost.acked", equal, 0), ""},
+		{"nobody writes", 0, 0, plainObjective("records.lost.acked", equal, 0), "no record was written"},
+		{"nobody writes: a stall", 0, 0, aggregateObjective(greatest, "produce.stall", less, 9), "no record was written"},
+		{"nobody writes, and that is what is asked", 0, 0, plainObjective("records.generated", equal, 0), ""},
+		{"one of two writes", 9, 0, plainObjective("records.lost.acked", equal, 0), ""},
+		{"a topic", 9, 0, plainObjective("records.lost.acked{topic=orders}", equal, 0), ""},
+		{"the other one", 9, 0, plainObjective("records.lost.acked{topic=views}", equal, 0), "no record was written to topic views"},
+		{"a topic without a producer", 9, 9, plainObjective("produce.availability{topic=invoices}", greater, 0.9), "no record was written to topic invoices"},
+		{"a producer that writes nothing", 0, 9, plainObjective("records.lost.acked{producer=checkout}", equal, 0), "producer checkout wrote no record"},
+		{"a group", 9, 9, aggregateObjective(greatest, "lag.time{group=billing}", less, 1), ""},
+		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", less, 1), "no record was written that group billing-2 reads"},
+		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", less, 1), ""},
+		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", less, 1), "no record was written that a group reads"},
+		{"what nobody reads is not deleted too early", 9, 9, plainObjective("records.lost.retention{topic=views}", equal, 0), "no record was written that a group reads"},
+	} {
+		got := evaluateOnRuns(t, result.Simulated, newShopSpec(scenario.AcksAll), shopRuns(30, c.checkout, c.web, 5), c.objective)[0]
+		if (got.Verdict == result.NoData) != (c.wantReason != "") || !strings.Contains(got.Words, c.wantReason) {
+			t.Errorf("%s: %v: %s; want %q", c.name, got.Verdict, got.Words, c.wantReason)
+		}
+	}
+}
+
+// With acks=0 no record is acknowledged, so the count of lost acknowledged records cannot reveal a
+// loss.
+func TestAckedLossHasNoDataWithAcksZero(t *testing.T) {
+	t.Parallel()
+	spec := newShopSpec(scenario.AcksNone)
+	list := []scenario.Objective{
+		plainObjective("records.lost.acked", equal, 0), plainObjective("records.lost.acked{topic=orders}", equal, 0), plainObjective("records.lost.unconfirmed", equal, 0),
+	}
+	got := evaluateOnRuns(t, result.Simulated, spec, shopRuns(30, 9, 9, 0), list...)
+	if got[0].Verdict != result.NoData || got[1].Verdict != result.NoData || got[2].Verdict != result.Pass || !strings.Contains(got[0].Words, "records.lost.unconfirmed") {
+		t.Errorf("%+v", got)
+	}
+	spec.Producers[0].Config.Acks = scenario.AcksAll
+	if got := evaluateOnRuns(t, result.Simulated, spec, shopRuns(30, 9, 9, 0), list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
+		t.Errorf("one producer asks for acknowledgements: %+v", got)
+	}
+}
+
+// If the closed-form bound rules out loss for any seed, two runs are enough for a verdict.
+func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
+	t.Parallel()
+	crash := scenario.Fault{Kind: scenario.BrokerCrash, At: time.Second}
+	machine := scenario.Fault{Kind: scenario.MachineLoss, At: time.Second}
+	allBrokersCrash := scenario.Fault{Kind: scenario.BrokerCrash, Target: scenario.Target{Kind: scenario.TargetEach}}
+	consumerCrash := scenario.Fault{Kind: scenario.ConsumerCrash}
+	shortTimeout := newShopSpec(scenario.AcksAll, crash)
+	shortTimeout.Producers[0].Client = scenario.FranzGo
+	shortTimeout.Producers[0].Config = scenario.ProducerConfig{Acks: scenario.AcksAll, Idempotence: true, DeliveryTimeout: time.Second, Retries: math.MaxInt32}
+	for _, c := range []struct {
+		name   string
+		spec   *scenario.Spec
+		bound  float64
+		proven bool
+	}{
+		{"franz-go gives records up", shortTimeout, 0, false},
+		{"nothing breaks", newShopSpec(scenario.AcksLeader), 0, true},
+		{"a reader dies", newShopSpec(scenario.AcksLeader, consumerCrash), 0, true},
+		{"acks=all, and a leader dies", newShopSpec(scenario.AcksAll, crash), 0, true},
+		{"a machine is lost", newShopSpec(scenario.AcksAll, machine), 0, true},
+		{"two brokers die, and a third copy is left", newShopSpec(scenario.AcksAll, crash, crash), 0, true},
+		{"two machines are lost", newShopSpec(scenario.AcksAll, machine, machine), 0, false},
+		{"all brokers die", newShopSpec(scenario.AcksAll, allBrokersCrash), 0, false},
+		// The controller may elect another leader in the next run.
+		{"acks=1, and nobody was elected", newShopSpec(scenario.AcksLeader, crash), 0, false},
+		{"a loss is possible", newShopSpec(scenario.AcksAll, crash), 1, false},
+	} {
+		got := evaluateOnRuns(t, result.Simulated, c.spec, shopRuns(2, 9, 9, c.bound),
+			plainObjective("records.lost.acked{topic=orders}", equal, 0),
+			plainObjective("durability.acked", greaterEqual, 0.9999),
+			plainObjective("durability.acked.nines", greaterEqual, 9),
+			probabilityObjective("records.lost.acked", greater, 0, lessEqual, 1e-6),
+			probabilityObjective("records.lost.acked", greater, 0, greater, 0.5),
+		)
+		for i, o := range got {
+			want := result.Inconclusive
+			if c.proven {
+				want = []result.Verdict{result.Pass, result.Pass, result.Pass, result.Pass, result.Fail}[i]
+			}
+			if o.Verdict != want || strings.Contains(o.Words, "proven") != c.proven {
+				t.Errorf("%s: %s: %v: %s; want %v", c.name, o.Metric, o.Verdict, o.Words, want)
+			}
+		}
+	}
+}
+
+func TestInconclusiveVerdictReportsRunsNeeded(t *testing.T) {
+	t.Parallel()
+	list := []scenario.Objective{
+		plainObjective("fencings", equal, 1),
+		aggregateObjective(scenario.AggregateMax, "fencings", less, 5),
+		probabilityObjective("fencings", greater, 1, less, 0.05), // 0.95^72 is just below 0.025
+		probabilityObjective("fencings", greater, 1, lessEqual, 0),
+		plainObjective("fencings", equal, 2),
+	}
+	spec := &scenario.Spec{Objectives: list, Expectations: list[:2]}
+	few := resulttest.NewSet(t, resulttest.SampleHeader(), identicalRuns("fencings", 5, 1)...)
+	for i, want := range []int{29, 6, 72, 0, 0} {
+		if got := objectives.Evaluate(few, spec)[i]; got.Needs != want {
+			t.Errorf("objective %d needs %d runs, want %d: %v: %s", i, got.Needs, want, got.Verdict, got.Words)
+		}
+	}
+	// If every second run has no observation, twice as many runs are needed.
+	gaps := resulttest.NewSet(t, resulttest.SampleHeader(), runsWithValues("lag.drain", 1, math.NaN(), 1, math.NaN())...)
+	if got := objectives.Evaluate(gaps, &scenario.Spec{Objectives: []scenario.Objective{aggregateObjective(scenario.AggregateMax, "lag.drain", less, 5)}})[0]; got.Needs != 12 {
+		t.Errorf("%d runs for 6 that drain, want 12: %s", got.Needs, got.Words)
+	}
+	// With the reported number of runs, the objectives pass and need no more runs.
+	if got := objectives.Evaluate(resulttest.NewSet(t, resulttest.SampleHeader(), identicalRuns("fencings", 72, 1)...), spec); got[0].Verdict != result.Pass || got[2].Verdict != result.Pass || got[2].Needs != 0 {
+		t.Errorf("after 72 runs: %+v", got)
+	}
+	// For measured runs and for expectations, holding in every run is enough to pass.
+	few.Origin = result.Measured
+	for _, results := range [][]result.ObjectiveResult{objectives.Evaluate(few, spec)[:2], objectives.EvaluateExpectations(few, spec)} {
+		for _, o := range results {
+			if o.Verdict != result.Pass || o.Words != "held in 5 of 5 runs" || o.Needs != 0 {
+				t.Errorf("%v: %s (%d more)", o.Verdict, o.Words, o.Needs)
+			}
+		}
+	}
+	if got := objectives.ExitCode(objectives.Evaluate(few, &scenario.Spec{Objectives: list[:2]})); got != 0 {
+		t.Errorf("a measurement that held ends with %d", got)
+	}
+	if math.IsNaN(few.Objectives[0].Observed) {
+		t.Error("nothing was observed")
+	}
+}
+
+// If brokers are overloaded in the flow model, no objective that depends on them passes. An
+// objective that fails anyway still fails, and one that is decided by settings or by other machines
+// still gets a verdict.
+func TestOverloadedBrokersPreventPass(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		objective scenario.Objective
+		want      result.Verdict
+	}{
+		{plainObjective("records.lost.buffer", equal, 0), result.NoData},
+		{plainObjective("produce.stall", less, 10), result.NoData},
+		{plainObjective("produce.stall", less, 1), result.Fail},
+		{plainObjective("under_replicated.time", less, 10), result.NoData},
+		{plainObjective("consumers.time", less, 10), result.Pass},
+		{plainObjective("records.lost.acked", equal, 0), result.Pass}, // the loss bound is 0
+	} {
+		runs := runsWithLoss(30, 0)
+		for _, r := range runs {
+			r.Count("lost.buffer", 0).Value("produce.stall", 2).Value("under_replicated.time", 2).Value("consumers.time", 2)
+		}
+		set := resulttest.NewSet(t, resulttest.SampleHeader(), runs...)
+		set.Warnings = []string{result.OverloadWarning(3, "disk")}
+		if got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]; got.Verdict != c.want {
+			t.Errorf("%s: %v, want %v: %s", c.objective.Metric, got.Verdict, c.want, got.Words)
+		}
+	}
+}

@@ -1,0 +1,164 @@
+// Package objectives evaluates a scenario's objectives against a result.
+//
+// A verdict is a statement at 95 % confidence. An objective passes if the whole 95 % interval of
+// its metric satisfies it, fails if no part of the interval does, and is inconclusive if the
+// interval straddles the limit or is unknown. Missing data never leads to a pass, and a metric that
+// no record contributed to has no data. The following cases need more than the interval:
+//
+//   - A plain `count == value` must hold in every run, and so must any objective that allows a
+//     count to be only 0. A single exception fails it. It passes once the runs rule out that more
+//     than 1 in 10 differ (29 runs), and is inconclusive until then.
+//   - If the closed-form bound proves that no acknowledged record can be lost, any number of runs
+//     is enough (proof.go).
+//   - A maximum or minimum that is already beyond the limit fails even if its interval straddles
+//     the limit, because further runs cannot undo it.
+//   - An activity that was unfinished at the end of a run, such as a reassignment, may take
+//     arbitrarily long. No upper limit passes in that case, and a limit that the elapsed time
+//     exceeds fails.
+//   - Identical values in every run give Student's interval zero width. They are a property of the
+//     scenario rather than an estimate, so a plain objective is evaluated on every run; fewer than
+//     result.MinRunsForQuantiles runs are inconclusive at 95 %. Lost acknowledged records are the
+//     exception: losses are rare and large, so n runs without a loss have the interval of the
+//     zero-loss rule in package result. To require that no record is ever lost, write
+//     `records.lost.acked == 0`.
+//
+// Real Kafka is measured in only a few runs. An objective that holds in every measured run passes,
+// and the verdict states the number of runs.
+package objectives
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Evaluate evaluates the objectives of spec against set, in order. It stores the verdicts in
+// set.Objectives and returns them.
+func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
+	set.Objectives = evaluateAll(set, spec, spec.Objectives, set.Origin == result.Measured)
+	return set.Objectives
+}
+
+// EvaluateExpectations evaluates the expectations that a scenario's author has of the model. They
+// are not verdicts for users and are not stored. As with measured runs, an expectation passes if it
+// holds in every run.
+func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
+	return evaluateAll(set, spec, spec.Expectations, true)
+}
+
+func evaluateAll(set *result.Set, spec *scenario.Spec, objectives []scenario.Objective, acceptFewRuns bool) []result.ObjectiveResult {
+	results := make([]result.ObjectiveResult, 0, len(objectives))
+	covered := newRecordCoverage(set, spec)
+	for i := range objectives {
+		results = append(results, evaluateObjective(&evaluation{set: set, coverage: &covered, objective: &objectives[i], acceptFewRuns: acceptFewRuns}))
+	}
+	return results
+}
+
+// Exit codes of a run with objectives (docs/contract.md).
+const (
+	exitPassed       = 0
+	exitInconclusive = 98
+	exitFailed       = 99
+)
+
+// ExitCode returns the exit code for a list of verdicts: 99 if any objective failed, otherwise 98
+// if any is inconclusive or has no data, and otherwise 0.
+func ExitCode(objectives []result.ObjectiveResult) int {
+	code := exitPassed
+	for i := range objectives {
+		switch objectives[i].Verdict {
+		case result.Fail:
+			return exitFailed
+		case result.Inconclusive, result.NoData:
+			code = exitInconclusive
+		case result.Pass:
+		}
+	}
+	return code
+}
+
+func evaluateObjective(ev *evaluation) result.ObjectiveResult {
+	o := ev.objective
+	if o.Alert != nil {
+		return ev.evaluateAlert().toResult(o, "s")
+	}
+	m, found := ev.set.Metric(o.Metric)
+	if !found {
+		return outcome{reason: "the result has no metric " + o.Metric}.toResult(o, "")
+	}
+	ev.metric = m
+	unit := m.Unit
+	if o.Aggregate == scenario.AggregateProbability {
+		unit = "ratio"
+	}
+	if reason := ev.coverage.noDataReason(o.Metric); reason != "" {
+		return outcome{reason: reason}.toResult(o, unit)
+	}
+	if out, proven := ev.evaluateByProof(); proven {
+		return out.toResult(o, unit)
+	}
+	out := ev.adjustForUnfinishedRuns(ev.evaluateAggregate())
+	if out.verdict != result.Fail && ev.isAffectedByOverload() { // overload can only make results worse, so a failure remains valid
+		return outcome{reason: "brokers get more than they can do, and what has to wait for that is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
+	}
+	out.runsNeeded = out.totalRunsNeeded(ev.set.Replications)
+	return out.toResult(o, unit)
+}
+
+// evaluateAggregate evaluates the objective on the runs, according to its aggregate function.
+func (ev *evaluation) evaluateAggregate() outcome {
+	switch ev.objective.Aggregate {
+	case scenario.AggregateNone:
+		return ev.evaluatePlain()
+	case scenario.AggregateMean:
+		return ev.evaluateMean()
+	case scenario.AggregateMin:
+		return ev.evaluateExtreme(ev.set.EstimateMin(ev.metric), false)
+	case scenario.AggregateMax:
+		return ev.evaluateExtreme(ev.set.EstimateMax(ev.metric), true)
+	case scenario.AggregateMedian:
+		return ev.evaluateQuantile(0.5)
+	case scenario.AggregateQuantile:
+		return ev.evaluateQuantile(ev.objective.Quantile)
+	case scenario.AggregateProbability:
+		return ev.evaluateProbability()
+	}
+	return outcome{reason: "nobody knows how to judge this aggregate"}
+}
+
+// An outcome is a verdict together with the estimate and the reason behind it.
+type outcome struct {
+	verdict    result.Verdict
+	estimate   result.Estimate
+	reason     string
+	runsNeeded int // runs needed to settle an inconclusive verdict; 0 if no number is sure to
+}
+
+func (out outcome) toResult(o *scenario.Objective, unit string) result.ObjectiveResult {
+	r := result.ObjectiveResult{
+		Expression: o.Expression,
+		Metric:     o.Metric,
+		Limit:      objectiveLimit(o),
+		Verdict:    out.verdict,
+		Observed:   out.estimate.Value,
+		CI95:       out.estimate.CI95,
+		Unit:       unit,
+		Words:      out.reason,
+		Needs:      out.runsNeeded,
+	}
+	if out.estimate.Replications == 0 {
+		r.Observed, r.CI95 = noObservation()
+	}
+	return r
+}
+
+// objectiveLimit returns the limit that an objective sets on its metric. It returns NaN if the
+// objective limits a probability or requires that an alert never fires.
+func objectiveLimit(o *scenario.Objective) float64 {
+	if o.Aggregate == scenario.AggregateProbability || o.Alert != nil && o.Alert.Never {
+		return math.NaN()
+	}
+	return o.Value
+}

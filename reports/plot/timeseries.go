@@ -1,0 +1,151 @@
+package plot
+
+import (
+	"image/color"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// VerificationTimeCharts plots each series that was both predicted and measured. A chart shows the
+// predicted mean with its range over replications, the measured mean with its range over
+// repetitions, and the injected faults.
+func VerificationTimeCharts(s *verify.Scenario) []*Figure {
+	if s.PlotData == nil {
+		return nil
+	}
+	about := s.PlotData.About()
+	var figures []*Figure
+	for i := range s.PlotData.TimeSeries {
+		l := &s.PlotData.TimeSeries[i]
+		ch := &timeChart{
+			unit: seriesUnit(l.Name), faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration,
+			lines: []chartLine{
+				{timeSeries: seriesFromBand(s.PlotData, &l.Predicted), label: "predicted mean", colour: blue(), bandColour: bandBlue(), rangeLabel: "replications"},
+				{timeSeries: seriesFromBand(s.PlotData, &l.Measured), label: "measured mean", colour: orange(), bandColour: bandOrange(), rangeLabel: "repetitions"},
+			},
+		}
+		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name, 250); f != nil {
+			figures = append(figures, f)
+		}
+	}
+	return figures
+}
+
+// figureWidth is the width of a figure on a page, in points. A phone shows one figure at this size,
+// and a desktop shows two side by side at 150 %.
+const figureWidth = 380
+
+// A timeSeries holds the minimum, mean and maximum of a series at sample times given in seconds.
+// Missing values are NaN.
+type timeSeries struct {
+	times, low, mean, high []float64
+}
+
+// hasValues reports whether the series has at least one value that is not NaN.
+func (t *timeSeries) hasValues() bool {
+	return slices.ContainsFunc(t.mean, func(v float64) bool { return !math.IsNaN(v) })
+}
+
+// seriesFromResult converts a series of a result to a timeSeries.
+func seriesFromResult(set *result.Set, s *result.SeriesSummary) *timeSeries {
+	t := &timeSeries{low: s.Min, mean: s.Mean, high: s.Max}
+	for i := range s.Mean {
+		t.times = append(t.times, (set.Grid.Start + time.Duration(i)*set.Grid.Step).Seconds())
+	}
+	return t
+}
+
+// seriesFromBand converts the predicted or measured band of a verification to a timeSeries.
+func seriesFromBand(p *verify.PlotData, b *verify.Band) *timeSeries {
+	t := &timeSeries{low: toFloats(b.Low), mean: toFloats(b.Mean), high: toFloats(b.High)}
+	for i := range t.mean {
+		t.times = append(t.times, float64(p.Start)+float64(i)*float64(p.Step))
+	}
+	return t
+}
+
+func toFloats(numbers []result.Figure) []float64 {
+	out := make([]float64, len(numbers))
+	for i, n := range numbers {
+		out[i] = float64(n)
+	}
+	return out
+}
+
+// lastTime returns the last sample time that has a value.
+func (t *timeSeries) lastTime() float64 {
+	last := t.times[0]
+	for i, v := range t.mean {
+		if !math.IsNaN(v) {
+			last = t.times[i]
+		}
+	}
+	return last
+}
+
+// maxOrZero returns the largest of values, ignoring NaN, or 0 if none is positive.
+func maxOrZero(values []float64) float64 {
+	m := 0.0
+	for _, v := range values {
+		if v > m {
+			m = v
+		}
+	}
+	return m
+}
+
+// seriesUnit returns the unit of a series, which is normally that of its metric. Record counts are
+// plotted as rates, and series that are not metrics count partitions.
+func seriesUnit(name string) string {
+	base, _ := result.SplitName(name)
+	known, found := scenario.MetricByName(base)
+	switch {
+	case !found:
+		return "partitions"
+	case strings.HasPrefix(base, "records."):
+		return "records/s"
+	}
+	return known.Unit
+}
+
+func (t *timeSeries) toRangeBand(scale float64, colour color.Color) *rangeBand {
+	scaled := func(values []float64) []float64 {
+		out := make([]float64, len(values))
+		for i, v := range values {
+			out[i] = v * scale
+		}
+		return out
+	}
+	return &rangeBand{xs: t.times, low: scaled(t.low), high: scaled(t.high), setFillColour: func(c draw.Canvas) { c.SetColor(colour) }}
+}
+
+// lineSegments returns one line for each contiguous range in which the mean has values.
+func (t *timeSeries) lineSegments(scale float64, style draw.LineStyle) []plot.Plotter {
+	var out []plot.Plotter
+	var segment plotter.XYs
+	flush := func() {
+		if len(segment) > 0 {
+			out = append(out, &plotter.Line{XYs: segment, LineStyle: style})
+		}
+		segment = nil
+	}
+	for i, v := range t.mean {
+		if math.IsNaN(v) {
+			flush()
+			continue
+		}
+		segment = append(segment, plotter.XY{X: t.times[i], Y: v * scale})
+	}
+	flush()
+	return out
+}

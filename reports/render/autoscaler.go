@@ -1,0 +1,194 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// maxListedDecisions is the number of autoscaler decisions that a report lists for each consumer
+// group.
+const maxListedDecisions = 30
+
+// autoscaledGroups returns the consumer groups that have autoscaler decisions, in the order of
+// their first decision.
+func autoscaledGroups(set *result.Set) []string {
+	var groups []string
+	for i := range set.Decisions {
+		if g := set.Decisions[i].Group; !slices.Contains(groups, g) {
+			groups = append(groups, g)
+		}
+	}
+	return groups
+}
+
+// decisionsOf returns the autoscaler decisions for a consumer group, and how many of them changed
+// its size.
+func decisionsOf(set *result.Set, group string) (decisions []result.Decision, changes int) {
+	for i := range set.Decisions {
+		if d := &set.Decisions[i]; d.Group == group {
+			decisions = append(decisions, *d)
+			if d.From != d.To {
+				changes++
+			}
+		}
+	}
+	return decisions, changes
+}
+
+// maxSummaryAutoscalers is the number of autoscalers that the summary describes individually.
+const maxSummaryAutoscalers = 3
+
+// summarizeAutoscalers returns summary lines with the size range of each autoscaled group and the
+// number of times it was resized.
+func summarizeAutoscalers(set *result.Set) []summaryLine {
+	groups := autoscaledGroups(set)
+	if len(groups) > maxSummaryAutoscalers {
+		changes := 0
+		for _, group := range groups {
+			_, n := decisionsOf(set, group)
+			changes += n
+		}
+		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups changed their size %s", len(groups), result.Plural(changes, "time"))}}
+	}
+	var all []summaryLine
+	for _, group := range groups {
+		decisions, changes := decisionsOf(set, group)
+		if changes == 0 {
+			all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeSize(decisions[0].To, decisions[0].To))})
+			continue
+		}
+		least, most := decisions[0].From, decisions[0].From
+		for i := range decisions {
+			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
+		}
+		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s had %s, in %s",
+			group, decisions[0].DescribeSize(least, most), result.Plural(changes, "change"))})
+	}
+	return all
+}
+
+// autoscalerSection returns the section on autoscaler decisions and their reasons. It has one table
+// per consumer group, collapsed if there are several groups.
+func autoscalerSection(set *result.Set) section {
+	s := section{id: "autoscalers", title: "What the autoscalers did"}
+	groups := autoscaledGroups(set)
+	for _, group := range groups {
+		title := "What the autoscaler of " + group + " did"
+		if len(groups) == 1 {
+			s.title, s.blocks = title, decisionBlocks(set, group)
+			return s
+		}
+		s.blocks = append(s.blocks, block{collapsed: []section{{title: title, blocks: decisionBlocks(set, group)}}})
+	}
+	return s
+}
+
+func decisionBlocks(set *result.Set, group string) []block {
+	all, changes := decisionsOf(set, group)
+	shown := selectTopDecisions(all)
+	anyLimited := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != "" })
+	t := &table{title: "at", headers: []columnHeader{{all[0].Unit() + "s", 0}, {"it saw", 0}, {"it wanted", 0}}}
+	if anyLimited {
+		t.headers = append(t.headers, columnHeader{"held back by", 0})
+	}
+	for i := range shown {
+		d := &shown[i]
+		r := tableRow{name: formatTimestamp(d.At, set.About.Duration), cells: []string{
+			fmt.Sprintf("%d → %d", d.From, d.To), d.DescribeMetric(), result.FormatNumber(float64(d.Wanted)),
+		}}
+		if anyLimited {
+			r.cells = append(r.cells, d.DescribeLimit())
+		}
+		if d.From == d.To {
+			r.cells[0] = result.FormatNumber(float64(d.To))
+		}
+		t.rows = append(t.rows, r)
+	}
+	return []block{paragraphBlock(describeListedDecisions(set, all, shown, changes)), {table: t}, paragraphBlock(describeLimitReasons(all))}
+}
+
+// describeListedDecisions returns a caption that states which autoscaler decisions the table shows
+// and how many it omits.
+func describeListedDecisions(set *result.Set, all, shown []result.Decision, changes int) string {
+	where := "."
+	if set.Replications > 1 {
+		where = ", in the first run."
+	}
+	omitted := len(all) - len(shown)
+	if omitted == 0 {
+		return "Each time at which it decided something else than before" + where
+	}
+	omittedChanges := changes // becomes the number of size changes that are not listed
+	for i := range shown {
+		if shown[i].From != shown[i].To {
+			omittedChanges--
+		}
+	}
+	text := fmt.Sprintf("Its %d largest changes", len(shown))
+	if omittedChanges == 0 {
+		text = fmt.Sprintf("Its %s, and when it was held back most", result.Plural(changes, "change"))
+	}
+	var out []string
+	if omittedChanges > 0 {
+		out = append(out, result.Plural(omittedChanges, "more change"))
+	}
+	if omitted > omittedChanges {
+		out = append(out, result.Plural(omitted-omittedChanges, "decision")+" at which it kept the size")
+	}
+	return text + where + " Left out are " + joinWithAnd(out) + "."
+}
+
+// describeLimitReasons counts the reasons that prevented an autoscaler from resizing a group, most
+// frequent first.
+func describeLimitReasons(all []result.Decision) string {
+	counts := map[string]int{}
+	var reasons []string
+	for i := range all {
+		if d := &all[i]; d.From == d.To && d.DescribeLimit() != "" {
+			if counts[d.DescribeLimit()]++; counts[d.DescribeLimit()] == 1 {
+				reasons = append(reasons, d.DescribeLimit())
+			}
+		}
+	}
+	if len(reasons) == 0 {
+		return ""
+	}
+	slices.SortStableFunc(reasons, func(a, b string) int { return cmp.Compare(counts[b], counts[a]) })
+	for i, r := range reasons {
+		reasons[i] = fmt.Sprintf("%s (%s)", r, result.FormatNumber(float64(counts[r])))
+	}
+	return "What let it keep the size, and how often: " + strings.Join(reasons, "; ") + "."
+}
+
+// selectTopDecisions returns at most maxListedDecisions autoscaler decisions, in time order. It
+// prefers the largest size changes, and then the decisions that stayed farthest from the desired
+// size.
+func selectTopDecisions(all []result.Decision) []result.Decision {
+	ranked := slices.Clone(all)
+	slices.SortStableFunc(ranked, func(a, b result.Decision) int {
+		return cmp.Or(
+			cmp.Compare(absDiff(b.From, b.To), absDiff(a.From, a.To)),
+			cmp.Compare(absDiff(b.To, b.Wanted), absDiff(a.To, a.Wanted)),
+		)
+	})
+	ranked = ranked[:min(len(ranked), maxListedDecisions)]
+	slices.SortStableFunc(ranked, func(a, b result.Decision) int { return cmp.Compare(a.At, b.At) })
+	return ranked
+}
+
+func absDiff(a, b int) int { return max(a-b, b-a) }
+
+// formatTimestamp formats a time since the start of a run: as hh:mm:ss if the run lasts an hour or
+// more, and otherwise in seconds.
+func formatTimestamp(at, duration time.Duration) string {
+	if duration < time.Hour {
+		return fmt.Sprintf("%.1f s", at.Seconds())
+	}
+	s := int(at.Seconds())
+	return fmt.Sprintf("%02d:%02d:%02d", s/3600, s/60%60, s%60)
+}

@@ -1,0 +1,76 @@
+package render
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// hourlyScalingResult returns a result in which an autoscaler adds one member every hour (50 at
+// noon) and is blocked by its cool-down half an hour after each change.
+func hourlyScalingResult(hours int) *result.Set {
+	set := &result.Set{Replications: 2, Header: result.Header{Plane: "batch", About: result.About{Duration: 24 * time.Hour}}}
+	members := 2
+	for h := range hours {
+		added := 1
+		if h == 12 {
+			added = 50
+		}
+		at := time.Duration(h) * time.Hour
+		set.Decisions = append(set.Decisions, result.Decision{
+			At: at, Group: "g", From: members, To: members + added, Wanted: members + added, Metric: "cpu", Saw: 0.9, Each: true,
+		})
+		members += added
+		set.Decisions = append(set.Decisions, result.Decision{
+			At: at + 30*time.Minute, Group: "g", From: members, To: members, Wanted: members + 9, Metric: "cpu", Saw: 0.95, Each: true, Held: "cool-down",
+		})
+	}
+	return set
+}
+
+func TestSummaryReportsAutoscalerChanges(t *testing.T) {
+	t.Parallel()
+	twoGroups := hourlyScalingResult(3)
+	twoGroups.Decisions = append(twoGroups.Decisions, result.Decision{Group: "h", From: 4, To: 4, Wanted: 9, Held: "maximum"})
+	manyGroups := hourlyScalingResult(3)
+	for _, g := range []string{"a", "b", "c"} {
+		manyGroups.Decisions = append(manyGroups.Decisions, result.Decision{Group: g, From: 4, To: 5, Wanted: 9})
+	}
+	for want, set := range map[string]*result.Set{
+		"Scaling: g had 2 to 74 members, in 23 changes":                               hourlyScalingResult(23),
+		"Scaling: g had 2 to 5 members, in 3 changes. Scaling: h stayed at 4 members": twoGroups,
+		"Scaling: 4 groups changed their size 6 times":                                manyGroups,
+		"": {Replications: 1},
+	} {
+		if got := summaryAsOneLine(set); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+// TestReportListsLargestAutoscalerChanges checks that a report lists 30 of 48 decisions, prefers
+// those that changed the group size, and counts the omitted ones.
+func TestReportListsLargestAutoscalerChanges(t *testing.T) {
+	t.Parallel()
+	var page strings.Builder
+	if err := WriteMarkdown(&page, hourlyScalingResult(24)); err != nil {
+		t.Fatal(err)
+	}
+	text := page.String()
+	for _, want := range []string{
+		"## What the autoscaler of g did",
+		"Its 24 changes, and when it was held back most, in the first run. Left out are 18 decisions at which it kept the size.",
+		"| 12:00:00 | 14 → 64 | 90 % of a member's time in use | 64 |  |",
+		"| 00:30:00 | 3 | 95 % of a member's time in use | 12 | cool-down after the last change |",
+		"What let it keep the size, and how often: cool-down after the last change (24).",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in\n%s", want, text)
+		}
+	}
+	if n := strings.Count(text, " of a member's time in use |"); n != maxListedDecisions {
+		t.Errorf("%d decisions are listed, want %d", n, maxListedDecisions)
+	}
+}

@@ -1,0 +1,376 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// A summaryLine is one line of the summary at the top of a report: a label such as "Lost", and its
+// text.
+type summaryLine struct {
+	label string
+	text  string
+	style style
+}
+
+// tryLabel is the label of a summary line that shows a flag for applying a fix.
+const tryLabel = "Try"
+
+// summarizers returns the functions that produce a report's summary lines, in output order. To add
+// a line to the summary, add a function here. A function may return no lines.
+func summarizers() []func(*result.Set) []summaryLine {
+	return []func(*result.Set) []summaryLine{
+		summarizeFaults, summarizeZoneLossAssumption, summarizeAlerts, summarizeOperations, summarizeProduceRate, summarizeRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures, summarizeStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeNodeWaits, summarizeConsumerCost, summarizeCause,
+	}
+}
+
+// buildSummary returns the summary lines that open a report.
+func buildSummary(set *result.Set) []summaryLine {
+	if set.Replications == 0 {
+		return nil
+	}
+	lines := summarizeInputWarnings(set)
+	if set.Years != nil {
+		return append(lines, summarizeYears(set)...)
+	}
+	for _, summarize := range summarizers() {
+		lines = append(lines, summarize(set)...)
+	}
+	return lines
+}
+
+// summarizeInputWarnings returns summary lines warning that the simulated scenario may differ from
+// what the user's files intend.
+func summarizeInputWarnings(set *result.Set) []summaryLine {
+	var lines []summaryLine
+	for _, warning := range set.About.Doubts {
+		lines = append(lines, summaryLine{warningLabel, warning, styleWarning})
+	}
+	return lines
+}
+
+// metricMax returns the highest value of a metric over all runs, or 0 if the metric has no value.
+func metricMax(set *result.Set, name string) float64 {
+	m, found := set.Metric(name)
+	if !found {
+		return 0
+	}
+	if e := set.EstimateMax(m); e.Replications > 0 {
+		return e.Value
+	}
+	return 0
+}
+
+// metricMean returns the mean of a metric over all runs, or 0 if the metric has no value.
+func metricMean(set *result.Set, name string) float64 {
+	if m, found := set.Metric(name); found && m.Mean == m.Mean {
+		return m.Mean
+	}
+	return 0
+}
+
+func summarizeFaults(set *result.Set) []summaryLine {
+	if text := describeFaults(&set.About); text != "" {
+		return []summaryLine{{label: "Fault", text: text}}
+	}
+	return nil
+}
+
+// summarizeProduceRate returns a summary line with the throughput of producers that wait for each
+// acknowledgement.
+func summarizeProduceRate(set *result.Set) []summaryLine {
+	m, found := set.Metric("produce.rate")
+	if !found || m.Mean != m.Mean {
+		return nil
+	}
+	return []summaryLine{{label: "Speed", text: formatRounded(m.Mean, "records") + " records/s, as producers wait for each acknowledgement"}}
+}
+
+// A lossKind is a metric of lost records, with its singular and plural description.
+type lossKind struct{ metric, singular, plural string }
+
+// lossKinds returns all kinds of record loss, most severe first.
+func lossKinds() []lossKind {
+	return []lossKind{
+		{"records.lost.acked", "acknowledged record", "acknowledged records"},
+		{"records.lost.buffer", "record that a full producer buffer dropped", "records that a full producer buffer dropped"},
+		{"records.lost.expired", "record that its producer gave up on", "records that producers gave up on"},
+		{"records.lost.unconfirmed", "record that was sent with acks=0", "records that were sent with acks=0"},
+		{"records.lost.client_crash", "record that was in the memory of a producer that died", "records that were in the memory of producers that died"},
+		{"records.lost.retention", "record that was deleted before it was read", "records that were deleted before they were read"},
+		{"records.lost.skipped", "record that a group never processed", "records that a group never processed"},
+	}
+}
+
+// summarizeLosses returns a summary line with the number of lost records, their share of all
+// records, and the number of runs that lost any.
+func summarizeLosses(set *result.Set) []summaryLine {
+	generated, known := set.Metric("records.generated")
+	if !known || generated.Mean == 0 {
+		return nil
+	}
+	var lost []string
+	for _, l := range lossKinds() {
+		m, found := set.Metric(l.metric)
+		if !found || !(m.Mean > 0) {
+			continue
+		}
+		phrase := l.plural
+		if m.Mean == 1 {
+			phrase = l.singular
+		}
+		text := formatRounded(m.Mean, "records") + " " + insertPerRun(set, phrase) + " (" + formatRounded(m.Mean/generated.Mean, "ratio") + ")" + lossTopicsSuffix(set, l.metric)
+		if set.Replications > 1 {
+			text += fmt.Sprintf(", in %s of %s", result.FormatNumber(float64(countNonZeroRuns(m))), result.Plural(set.Replications, "run"))
+		}
+		text += startTimeSuffix(set, l.metric)
+		lost = append(lost, text)
+	}
+	if len(lost) > 0 {
+		return []summaryLine{{"Lost", strings.Join(lost, "; ") + set.TruncationClause(), styleError}}
+	}
+	if set.Overloaded() {
+		return []summaryLine{{"Lost", "not known, for the reason above", styleWarning}}
+	}
+	if truncated := set.TruncationClause(); truncated != "" {
+		return []summaryLine{{"Lost", "no unread records" + runCountSuffix(set) + truncated, styleWarning}}
+	}
+	return []summaryLine{{"Lost", "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set), styleSuccess}}
+}
+
+// startTimeSuffix returns a phrase such as ", from 15 s on" if the root cause is about the given
+// metric, and otherwise "". An incident sampled by the flow model has no time of day, so it also
+// gives "".
+func startTimeSuffix(set *result.Set, metric string) string {
+	if c := set.Cause; c != nil && c.Metric == metric && c.At > 0 && c.Where == "" {
+		return ", from " + formatRounded(c.At.Seconds(), "s") + " on"
+	}
+	return ""
+}
+
+// formatRounded formats a quantity with three significant digits, for use in a sentence. Record
+// counts of 1,000 or more are not rounded first.
+func formatRounded(value float64, unit string) string {
+	if unit == "records" && value >= 1000 {
+		return result.FormatQuantity(value, unit)
+	}
+	return result.FormatQuantity(result.RoundSignificant(value, 3), unit)
+}
+
+// perRunSuffix returns the suffix that marks a number as a mean per run, or "" if there is only one
+// run.
+func perRunSuffix(set *result.Set) string {
+	if set.Replications == 1 {
+		return ""
+	}
+	return " a run"
+}
+
+// insertPerRun inserts the per-run suffix into a phrase directly after its noun, before any clause
+// that starts with "that".
+func insertPerRun(set *result.Set, phrase string) string {
+	noun, rest, hasClause := strings.Cut(phrase, " that ")
+	if !hasClause {
+		return phrase + perRunSuffix(set)
+	}
+	return noun + perRunSuffix(set) + " that " + rest
+}
+
+// runCountSuffix returns a phrase such as " in 20 runs", or "" if there is only one run.
+func runCountSuffix(set *result.Set) string {
+	if set.Replications == 1 {
+		return ""
+	}
+	return " in " + result.Plural(set.Replications, "run")
+}
+
+// countNonZeroRuns returns the number of runs in which a metric is positive.
+func countNonZeroRuns(m *result.Metric) int {
+	n := 0
+	for _, v := range m.Column("value") {
+		if v > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// recordsAtRiskSuffix returns a phrase with the most acknowledged records that the faults could
+// have lost in these runs, or "" if the bound is 0. The faults of other runs may put more records
+// at risk.
+func recordsAtRiskSuffix(set *result.Set) string {
+	m, found := set.Metric("loss.bound.acked")
+	if !found || m.Mean != m.Mean {
+		return ""
+	}
+	if bound := worstRunValue(m, false); bound > 0 {
+		return "; up to " + result.FormatNumber(bound) + " acknowledged records of a run were at risk"
+	}
+	return ""
+}
+
+// summarizeDuplicates returns a summary line with the number of records that were written or
+// processed more than once.
+func summarizeDuplicates(set *result.Set) []summaryLine {
+	var parts []string
+	for _, d := range []struct{ metric, words string }{
+		{"records.duplicated.produced", "written"},
+		{"records.duplicated.consumed", "processed"},
+	} {
+		if n := metricMean(set, d.metric); n > 0 {
+			parts = append(parts, formatRounded(n, "records")+" records "+d.words+" twice"+perRunSuffix(set))
+		}
+	}
+	if len(parts) == 0 {
+		return nil
+	}
+	return []summaryLine{{label: "Duplicates", text: strings.Join(parts, ", ")}}
+}
+
+// summarizeProcessingFailures returns a summary line with the number of records that were retried
+// or dead-lettered after processing failed.
+func summarizeProcessingFailures(set *result.Set) []summaryLine {
+	var all []string
+	for _, f := range []struct{ metric, words string }{
+		{"records.retried", " failed and were tried again"},
+		{"records.dead_lettered", " became dead letters"},
+	} {
+		if n := metricMean(set, f.metric); n > 0 {
+			all = append(all, formatRounded(n, "records")+" records"+perRunSuffix(set)+f.words)
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return []summaryLine{{label: "Failures", text: strings.Join(all, ", ")}}
+}
+
+// joinWithAnd joins parts as in "a, b and c". There must be at least one part.
+func joinWithAnd(parts []string) string {
+	if len(parts) == 1 {
+		return parts[0]
+	}
+	return strings.Join(parts[:len(parts)-1], ", ") + " and " + parts[len(parts)-1]
+}
+
+// minNoticeableSeconds is the shortest stall, lag or wait that the summary reports.
+const minNoticeableSeconds = 1
+
+func summarizeStalls(set *result.Set) []summaryLine {
+	var lines []summaryLine
+	if stall := metricMax(set, "produce.stall"); stall >= minNoticeableSeconds {
+		lines = append(lines, summaryLine{label: "Writes", text: "stalled for up to " + formatRounded(stall, "s") + " on a partition" + startTimeSuffix(set, "produce.stall")})
+	}
+	if leaderlessSeconds := metricMean(set, "leaderless.time"); leaderlessSeconds >= minNoticeableSeconds {
+		lines = append(lines, summaryLine{label: "Leaders", text: describeLeaderlessTime(set, leaderlessSeconds)})
+	}
+	return lines
+}
+
+// describeLeaderlessTime describes how many partitions had no leader and for how long. It estimates
+// the partition count by dividing the time summed over partitions by leader.failover, the time per
+// partition. If some partitions instead waited for their brokers to return, the estimate exceeds
+// the number of elections, and only the sum is reported.
+func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
+	failoverSeconds, elections := metricMean(set, "leader.failover"), metricMean(set, "elections.clean")+metricMean(set, "elections.unclean")
+	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
+		return result.Plural(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s") + perRunSuffix(set)
+	}
+	return "partitions had no leader, for " + formatRounded(totalSeconds, "s") + " if their times are summed" + perRunSuffix(set)
+}
+
+// summarizeThrottling returns a summary line with the clients that quotas throttled longest.
+func summarizeThrottling(set *result.Set) []summaryLine {
+	return summarizeLongestDelays(set, "throttled.time", "Quotas", "%s was throttled for %s")
+}
+
+// summarizeNodeWaits returns a summary line with the consumer groups whose members waited longest
+// for a node.
+func summarizeNodeWaits(set *result.Set) []summaryLine {
+	return summarizeLongestDelays(set, "nodes.wait", "Nodes", "members of %s waited for up to %s")
+}
+
+// summarizeLongestDelays returns a summary line with the three clients that have the highest values
+// of a duration metric.
+func summarizeLongestDelays(set *result.Set, metric, label, format string) []summaryLine {
+	const maxClients = 3
+	all := slices.DeleteFunc(slices.Clone(set.LabelledMetrics(metric)), func(m result.Metric) bool { return !(metricMax(set, m.Name) >= minNoticeableSeconds) })
+	if len(all) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(all, func(a, b result.Metric) int { return cmp.Compare(metricMax(set, b.Name), metricMax(set, a.Name)) })
+	var parts []string
+	for _, m := range all[:min(len(all), maxClients)] {
+		client := strings.Replace(strings.Trim(strings.TrimPrefix(m.Name, metric), "{}"), "=", " ", 1)
+		parts = append(parts, fmt.Sprintf(format, client, formatRounded(metricMax(set, m.Name), "s")))
+	}
+	if len(all) > maxClients {
+		parts = append(parts, "and "+result.Plural(len(all)-maxClients, "other"))
+	}
+	return []summaryLine{{label: label, text: strings.Join(parts, "; ")}}
+}
+
+// summarizeConsumerCost returns a summary line with the consumer hours and node hours used. It
+// returns nothing for the batch model.
+func summarizeConsumerCost(set *result.Set) []summaryLine {
+	consumerSeconds := metricMean(set, "consumers.time")
+	if consumerSeconds == 0 || set.Plane == "batch" {
+		return nil
+	}
+	unit := "consumers"
+	if slices.ContainsFunc(set.Decisions, func(d result.Decision) bool { return d.Concurrency > 1 }) {
+		unit = "consumer pods"
+	}
+	text := fmt.Sprintf("%s hours of %s", result.FormatNumber(consumerSeconds/3600), unit)
+	if nodes := metricMean(set, "nodes.time"); nodes > 0 {
+		text += fmt.Sprintf(" on %s hours of nodes", result.FormatNumber(nodes/3600))
+	}
+	if n := metricMean(set, "rebalances"); n > 0 {
+		text += ", with " + result.Plural(int(math.Round(n)), "rebalance")
+	}
+	return []summaryLine{{label: "Cost", text: text}}
+}
+
+// summarizeCause returns summary lines with the root cause and the tested fixes. A result that was
+// not analyzed, such as a measured one, has neither.
+func summarizeCause(set *result.Set) []summaryLine {
+	if set.Cause == nil {
+		if slices.ContainsFunc(lossKinds(), func(l lossKind) bool { return metricMean(set, l.metric) > 0 }) {
+			return []summaryLine{{label: "Why", text: "unknown: this result has no analysis of its cause"}}
+		}
+		return nil
+	}
+	why := cmp.Or(set.Cause.Why, "unknown")
+	return append([]summaryLine{{label: "Why", text: why + causeTopicsSuffix(set)}}, summarizeFixes(set)...)
+}
+
+// summarizeRequests returns a summary line with the fraction of service requests that were
+// answered, and the outcome of the rest.
+func summarizeRequests(set *result.Set) []summaryLine {
+	total, answered := metricMean(set, "requests.total"), metricMean(set, "requests.answered")
+	if total == 0 {
+		return nil
+	}
+	if answered == total {
+		return []summaryLine{{"Requests", "all " + formatRounded(total, "records") + perRunSuffix(set) + " were answered", styleSuccess}}
+	}
+	var unanswered []string
+	for _, name := range []string{"dropped", "failed"} {
+		if n := metricMean(set, "requests."+name); n > 0 {
+			unanswered = append(unanswered, formatRounded(n, "records")+" "+name)
+		}
+	}
+	if open := metricMean(set, "requests.in_flight_at_end"); open > 0 {
+		unanswered = append(unanswered, formatRounded(open, "records")+" were still open at the end")
+	}
+	share := formatRounded(answered/total, "ratio")
+	if answered > 0.99*total { // three significant digits would round 99.96 % to 100 %
+		share = result.FormatPercent(answered / total)
+	}
+	return []summaryLine{{"Requests", share + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + joinWithAnd(unanswered), styleError}}
+}

@@ -1,0 +1,102 @@
+package render
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// summaryAsOneLine returns the summary lines of a result, joined into one string.
+func summaryAsOneLine(set *result.Set) string {
+	var all []string
+	for _, s := range buildSummary(set) {
+		all = append(all, s.label+": "+s.text)
+	}
+	return strings.Join(all, ". ")
+}
+
+func TestSummaryReportsLossLagAndCost(t *testing.T) {
+	lag := new(stats.Sketch)
+	lag.Add(int64(4*time.Minute), 1)
+	for _, c := range []struct {
+		plane string
+		lost  float64
+		want  string
+	}{
+		{"flow", 0, "Lost: nothing. Consumers: lagged by up to 240 s. Cost: 1,200 hours of consumers"},
+		{"flow", 12, "Lost: 12 acknowledged records (1.2 %). Consumers: lagged by up to 240 s. Cost: 1,200 hours of consumers. " +
+			"Why: unknown: this result has no analysis of its cause"},
+		{"batch", 0, "Lost: nothing. Consumers: lagged by up to 240 s"},
+	} {
+		b := result.NewBuilder(result.Header{Plane: c.plane, Origin: result.Simulated, Guarantees: []result.Guarantee{
+			{Kind: "copies", Subjects: []string{"web → clicks", "web → views"}, Level: 1, Settings: []string{"acks=1"}},
+			{Kind: "copies", Subjects: []string{"shop → orders"}, Level: 2, Settings: []string{"acks=all", "min.insync.replicas=2"}},
+		}})
+		observation := func(name string, v float64) result.Observation {
+			return result.Observation{Name: name, Observed: true, Value: v}
+		}
+		observations := []result.Observation{observation("consumers.time", 1200*3600), {Name: "lag.time", Observed: true, Distribution: lag}}
+		outcomes := map[string]float64{"records.generated": 1000, "records.delivered": 1000 - c.lost, "records.lost.acked": c.lost}
+		for _, name := range result.LedgerNames() {
+			observations = append(observations, observation(name, outcomes[name]))
+		}
+		if err := b.Add(result.Replication{Observations: observations}); err != nil {
+			t.Fatal(err)
+		}
+		if got := summaryAsOneLine(b.Set()); got != c.want {
+			t.Errorf("%s with %g lost:\ngot  %s\nwant %s", c.plane, c.lost, got, c.want)
+		}
+	}
+}
+
+func TestPerRunSuffixFollowsTheNoun(t *testing.T) {
+	for phrase, want := range map[string]string{
+		"acknowledged records":                 "acknowledged records a run",
+		"records that a group never processed": "records a run that a group never processed",
+	} {
+		if got := insertPerRun(&result.Set{Replications: 12}, phrase); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+// A warning that the user's files may have been misinterpreted is the most important line of a
+// report, so it comes first and is not repeated.
+func TestInputWarningIsShownFirstAndOnce(t *testing.T) {
+	t.Parallel()
+	const inputWarning, otherWarning = "ack in producer.properties is no setting of Kafka", "one controller is no quorum"
+	b := result.NewBuilder(result.Header{Origin: result.Simulated, About: result.About{Duration: time.Minute, Doubts: []string{inputWarning}}})
+	b.AddWarnings([]string{inputWarning, otherWarning})
+	var observations []result.Observation
+	for _, name := range result.LedgerNames() {
+		observations = append(observations, result.Observation{Name: name, Observed: true})
+	}
+	if err := b.Add(result.Replication{Observations: observations}); err != nil {
+		t.Fatal(err)
+	}
+	set := b.Set()
+	if got := summaryAsOneLine(set); !strings.HasPrefix(got, "Warning: "+inputWarning) {
+		t.Errorf("it begins with %q", got)
+	}
+	var out strings.Builder
+	if err := WriteTerminal(&out, set, TerminalOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Count(out.String(), inputWarning) != 1 || strings.Count(out.String(), otherWarning) != 1 {
+		t.Errorf("each stands there once:\n%s", out.String())
+	}
+}
+
+func TestSuggestedFlagIsNotWrapped(t *testing.T) {
+	t.Parallel()
+	const setting = "consumers.billing.autoscaler.ensure_even_distribution_of_partitions=true"
+	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{{Setting: "even distribution", Overrides: []string{setting}}}}}
+	p := printer{set: set, width: 60}
+	p.writeSummary()
+	if got := p.out.String(); !strings.Contains(got, " --set "+setting+"\n") {
+		t.Errorf("the flag is split:\n%s", got)
+	}
+}

@@ -1,0 +1,71 @@
+package render
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// TerminalOptions configure the width, colours and level of detail of terminal output.
+type TerminalOptions struct {
+	Width  int    // in columns; clamped to 40..200, and 0 means 80
+	Colour bool   // use ANSI colours
+	Full   bool   // show all tables, not only the summary and the verdicts
+	Footer string // last line, a hint on how to get more detail
+}
+
+// The default terminal width and the range of supported widths, in columns.
+const (
+	defaultWidth = 80
+	minWidth     = 40
+	maxWidth     = 200
+)
+
+// WriteTerminal writes a result as text: the run's metadata, a short summary, the verdicts and the
+// warnings. With Full it also writes the record ledger, latency and lag, durability, counts and
+// guarantees. No line exceeds the width: columns that do not fit are omitted, least important
+// first, and names are shortened only as a last resort. It fails only if writing to w fails.
+func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error {
+	width := options.Width
+	if width == 0 {
+		width = defaultWidth
+	}
+	p := printer{set: set, width: min(max(width, minWidth), maxWidth), colour: options.Colour, full: options.Full}
+	p.writeHeader()
+	p.writeSummary()
+	p.writeYearTables()
+	p.writeObjectives()
+	if !options.Full {
+		p.writeApproximationFootnote()
+	}
+	p.writeWarnings(set.OtherWarnings())
+	if options.Full {
+		p.writeAlerts()
+		p.writeLedger()
+		p.writeDistributions()
+		p.writeDurability()
+		p.writeOtherMetrics()
+		p.writeGuarantees()
+		p.writeIncidents()
+		p.writeApproximations()
+		p.writeOperatorLog()
+		options.Footer = ""
+	}
+	if set.About.Compression != "" || set.About.Settings != "" || options.Footer != "" {
+		p.writeLine("")
+	}
+	if set.About.Compression != "" {
+		p.writeParagraph("", styleFaint, set.About.Compression)
+	}
+	if set.About.Settings != "" {
+		p.writeParagraph("", styleFaint, "Settings: "+set.About.Settings+".")
+	}
+	if options.Footer != "" {
+		p.writeParagraph("", styleFaint, options.Footer)
+	}
+	if _, err := io.WriteString(w, p.out.String()); err != nil {
+		return fmt.Errorf("writing the table: %w", err)
+	}
+	return nil
+}

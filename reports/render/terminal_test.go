@@ -1,0 +1,236 @@
+package render_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// leaderCrashResult returns a synthetic result of a leader crash with acks=1 and twenty
+// replications.
+func leaderCrashResult(t *testing.T) *result.Set {
+	t.Helper()
+	stream := rng.New(1, "render", "figures")
+	latencies := func(n int, median, spread float64) []int64 {
+		out := make([]int64, n)
+		for i := range out {
+			out[i] = int64(1e9 * median * math.Exp(spread*stream.Norm()))
+		}
+		return out
+	}
+	var runs []*resulttest.RunBuilder
+	for i := range 20 {
+		lost := 0.0
+		if i%4 == 1 {
+			lost = float64(3 + stream.IntN(40))
+		}
+		generated := float64(40000 + stream.IntN(400) - 200)
+		failover := 8.6 + 0.6*stream.Norm()
+		r := resulttest.NewRunBuilder().
+			Count("acked", generated-25).Count("delivered", generated-25-lost).Count("lost.acked", lost).
+			Count("lost.expired", 25).Count("duplicated.consumed", float64(stream.IntN(300))).
+			Value("loss.bound.acked", 5000).
+			Value("produce.stall", failover+0.4).
+			Value("leaderless.time", 2*failover).
+			Value("under_replicated.time", 6*failover+120).
+			Value("under_min_isr.time", 0).
+			Ratio("produce.availability", 360-2*failover, 360).
+			Value("elections.clean", 4).Value("elections.unclean", 0).
+			Value("isr.shrinks", 8).Value("isr.expands", 8).Value("fencings", 1).Value("rebalances", 0).
+			Value("consumers.time", 210).
+			Distribution("produce.latency", latencies(400, 0.006, 0.6)...).
+			Distribution("delivery.latency", latencies(400, 0.011, 0.9)...).
+			Distribution("leader.failover", int64(1e9*failover), int64(1e9*failover)+4e6).
+			Distribution("lag.time", latencies(50, 0.02, 2)...).
+			Distribution("lag.time{group=viewing-history}", latencies(50, 0.02, 2)...).
+			Distribution("lag.time{group=search-index-updates-eu-west-1}", latencies(50, 0.01, 1)...)
+		for _, name := range []string{"lag.records", "lag.records{group=viewing-history}", "lag.records{group=search-index-updates-eu-west-1}"} {
+			r.Distribution(name, int64(stream.IntN(20)), int64(stream.IntN(200)), int64(stream.IntN(9000)))
+		}
+		if i == 7 {
+			r.Value("lag.drain", math.NaN()).Warn("fault at 30 s: leader of events-0 names nothing; skipped")
+		} else {
+			r.Value("lag.drain", 2+stream.Float64())
+		}
+		runs = append(runs, r)
+	}
+	set := resulttest.NewSet(t, resulttest.SampleHeader(), runs...)
+	objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{
+		{Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: 5},
+		{Expression: "p99(produce.latency) < 50 ms", Aggregate: scenario.AggregateQuantile, Quantile: 0.99, Metric: "produce.latency", Op: scenario.OpLess, Value: 0.05},
+		{Expression: "max(produce.stall) < 60 s", Aggregate: scenario.AggregateMax, Metric: "produce.stall", Op: scenario.OpLess, Value: 60},
+		{Expression: "P(records.lost.acked > 0) <= 1e-6", Aggregate: scenario.AggregateProbability, Metric: "records.lost.acked", InnerOp: scenario.OpGreater, Op: scenario.OpLessEqual, Value: 1e-6},
+		{Expression: "elections.clean == 4", Metric: "elections.clean", Op: scenario.OpEqual, Value: 4},
+		{Expression: "records.duplicated.consumed < 150", Metric: "records.duplicated.consumed", Op: scenario.OpLess, Value: 150},
+		{Expression: "max(rebalance.pause) < 5 s", Aggregate: scenario.AggregateMax, Metric: "rebalance.pause", Op: scenario.OpLess, Value: 5},
+	}})
+	return set
+}
+
+// healthyResult returns a synthetic partial result with acks=all. No record is lost, so its
+// durability is a lower bound.
+func healthyResult(t *testing.T) *result.Set {
+	t.Helper()
+	var runs []*resulttest.RunBuilder
+	for range 3 {
+		runs = append(runs, resulttest.NewRunBuilder().
+			Count("acked", 40000).Count("delivered", 40000).Value("loss.bound.acked", 12).
+			Value("lag.drain", math.NaN()).Value("rebalances", 0).Value("produce.stall", 0).
+			Distribution("leader.failover").
+			Distribution("produce.latency", 1e6, 2e6, 3e6))
+	}
+	h := resulttest.SampleHeader()
+	h.Scenario = "healthy-baseline"
+	h.Seed = math.MaxUint64
+	set := resulttest.NewSet(t, h, runs...)
+	set.Partial = true
+	return set
+}
+
+func renderTerminal(t *testing.T, set *result.Set, options render.TerminalOptions) string {
+	t.Helper()
+	var b bytes.Buffer
+	if err := render.WriteTerminal(&b, set, options); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func checkGolden(t *testing.T, name, got string) {
+	t.Helper()
+	path := filepath.Join("testdata", name)
+	if os.Getenv("GOLDEN") == "update" {
+		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got != string(want) {
+		t.Errorf("the table differs from %s (GOLDEN=update rewrites it):\n%s", path, got)
+	}
+}
+
+func TestTerminalMatchesGoldenFiles(t *testing.T) {
+	t.Parallel()
+	for _, width := range []int{40, 60, 80, 120} {
+		checkGolden(t, fmt.Sprintf("crash-%d.txt", width), renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: width, Full: true}))
+	}
+	checkGolden(t, "calm-80.txt", renderTerminal(t, healthyResult(t), render.TerminalOptions{Full: true}))
+	checkGolden(t, "colour-80.txt", renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: 80, Colour: true, Full: true}))
+	for _, width := range []int{40, 80} {
+		checkGolden(t, fmt.Sprintf("told-%d.txt", width), renderTerminal(t, detailedCrashResult(t), render.TerminalOptions{Width: width, Footer: "--full shows all numbers"}))
+	}
+}
+
+func TestTerminalLinesFitWidth(t *testing.T) {
+	t.Parallel()
+	long := leaderCrashResult(t)
+	long.Scenario = strings.Repeat("a-very-long-name", 20)
+	long.Warnings = append(long.Warnings, strings.Repeat("x", 500)+" "+strings.Repeat("word ", 100))
+	long.Objectives[0].Expression = "max(lag.records{group=" + strings.Repeat("g", 249) + "}) < 1"
+	name := "lag.drain{group=" + strings.Repeat("g", 249) + "}"
+	long.Metrics = append(long.Metrics, result.Metric{
+		Name: name, Unit: "s", Kind: result.Gauge, Mean: 1, CI95: result.UnknownInterval(),
+		Samples: []result.SampleColumn{{Name: "value", Values: make([]float64, 20)}},
+	})
+	for _, set := range []*result.Set{long, healthyResult(t), {}} {
+		for width := 40; width <= 200; width++ {
+			for i, line := range strings.Split(renderTerminal(t, set, render.TerminalOptions{Width: width, Full: true}), "\n") {
+				if n := utf8.RuneCountInString(line); n > width {
+					t.Fatalf("width %d, line %d has %d columns: %s", width, i+1, n, line)
+				}
+			}
+		}
+	}
+}
+
+func TestTerminalWidthIsClamped(t *testing.T) {
+	t.Parallel()
+	set := leaderCrashResult(t)
+	if renderTerminal(t, set, render.TerminalOptions{Width: 3}) != renderTerminal(t, set, render.TerminalOptions{Width: 40}) {
+		t.Error("width 3 is not drawn as 40")
+	}
+	if renderTerminal(t, set, render.TerminalOptions{Width: 5000}) != renderTerminal(t, set, render.TerminalOptions{Width: 200}) {
+		t.Error("width 5000 is not drawn as 200")
+	}
+	if renderTerminal(t, set, render.TerminalOptions{}) != renderTerminal(t, set, render.TerminalOptions{Width: 80}) {
+		t.Error("no width is not drawn as 80")
+	}
+}
+
+func TestColourOptionOnlyAddsANSICodes(t *testing.T) {
+	t.Parallel()
+	set := leaderCrashResult(t)
+	coloured := renderTerminal(t, set, render.TerminalOptions{Width: 80, Colour: true, Full: true})
+	for _, code := range []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"} {
+		if !strings.Contains(coloured, code) {
+			t.Errorf("no %q anywhere", code)
+		}
+		coloured = strings.ReplaceAll(coloured, code, "")
+	}
+	if coloured != renderTerminal(t, set, render.TerminalOptions{Width: 80, Full: true}) {
+		t.Error("without its colours the table is another")
+	}
+}
+
+func TestTerminalReplacesControlCharacters(t *testing.T) {
+	t.Parallel()
+	set := healthyResult(t)
+	set.Scenario = "a\x1b[2Jb"
+	set.Warnings = []string{"bell\a and\r return"}
+	got := renderTerminal(t, set, render.TerminalOptions{})
+	if strings.ContainsAny(got, "\x1b\a\r") {
+		t.Errorf("control characters came through: %q", got)
+	}
+}
+
+// A result that is read back from JSON renders exactly like the original.
+func TestTerminalOutputSurvivesJSONRoundTrip(t *testing.T) {
+	t.Parallel()
+	set := leaderCrashResult(t)
+	var file bytes.Buffer
+	if err := set.WriteJSON(&file); err != nil {
+		t.Fatal(err)
+	}
+	decoded, err := result.Read(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	options := render.TerminalOptions{Width: 100, Full: true}
+	if renderTerminal(t, decoded, options) != renderTerminal(t, set, options) {
+		t.Error("the table of the file is another")
+	}
+}
+
+// A failingWriter fails every write with errDiskFull.
+type failingWriter struct{}
+
+var errDiskFull = errors.New("no space left")
+
+func (failingWriter) Write([]byte) (int, error) { return 0, errDiskFull }
+
+func TestWriteErrorsAreReturned(t *testing.T) {
+	t.Parallel()
+	if err := render.WriteTerminal(failingWriter{}, healthyResult(t), render.TerminalOptions{}); !errors.Is(err, errDiskFull) {
+		t.Errorf("error = %v, want %v", err, errDiskFull)
+	}
+	if err := healthyResult(t).WriteJSON(failingWriter{}); !errors.Is(err, errDiskFull) {
+		t.Errorf("error = %v, want %v", err, errDiskFull)
+	}
+}

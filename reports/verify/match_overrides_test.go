@@ -1,0 +1,52 @@
+package verify
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// TestMatchOverridesFindsMeasuredScenario checks that a measured scenario is matched by its hash
+// regardless of its seed, even if a default has changed since. A different scenario with the same
+// name must not match.
+func TestMatchOverridesFindsMeasuredScenario(t *testing.T) {
+	t.Parallel()
+	const source = `scenario: small
+duration: 10 s
+cluster: {brokers: 3}
+topics: [{name: events, partitions: 1, replication_factor: 3}]
+producers: [{name: app, topic: events, rate: 1/s, record_size: 1 KiB, client: franz-go}]
+`
+	parse := func(changes []scenario.Override) *scenario.Spec {
+		spec, problems := scenarios.Parse("small.yaml", []byte(source), changes)
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		return spec
+	}
+	acks := scenario.Override{Path: "producers.app.config.acks", Value: "1"}
+	original := []scenario.Override{{Path: "seed", Value: "7"}, acks}
+	former := parse(original).LegacyDefaultOverrides()
+	if len(former) == 0 {
+		t.Fatal("no default has changed for this scenario")
+	}
+	for name, c := range map[string]struct {
+		measured, want []scenario.Override
+	}{
+		"as it is now":            {original, []scenario.Override{acks}},
+		"with a former default":   {slices.Concat(original, former), slices.Concat([]scenario.Override{acks}, former)},
+		"with something else set": {append(slices.Clip(original), scenario.Override{Path: "duration", Value: "20 s"}), nil},
+	} {
+		set := &result.Set{Header: result.Header{SpecSHA256: parse(c.measured).SHA256}}
+		changes, found := MatchOverrides(set, original, parse)
+		if found != (c.want != nil) || !slices.Equal(changes, c.want) {
+			t.Errorf("%s: %v, %t; want %v", name, changes, found, c.want)
+		}
+		if found && set.SpecSHA256 != parse(c.want).SHA256 {
+			t.Errorf("%s: it keeps the hash of its seed", name)
+		}
+	}
+}

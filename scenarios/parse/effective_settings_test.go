@@ -1,0 +1,122 @@
+package parse
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// effectiveSetting returns a setting as `kafkasim settings` lists it, or the zero value if it is
+// not listed.
+func effectiveSetting(s *scenario.Spec, path, name string) scenario.EffectiveSetting {
+	for _, owner := range s.EffectiveSettings() {
+		if i := slices.IndexFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == name }); i >= 0 && slices.Contains(owner.Paths, path) {
+			return owner.Settings[i]
+		}
+	}
+	return scenario.EffectiveSetting{}
+}
+
+func TestEffectiveSettingsReportTheirSource(t *testing.T) {
+	t.Parallel()
+	const source = `scenario: origins
+duration: 1 min
+cluster: {from: kafka.yaml, config: {num.io.threads: 4}}
+topics: [{name: orders, partitions: 2, replication_factor: 3}, {name: copies-*, count: 2, partitions: 2, replication_factor: 3}]
+producers:
+  - {name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, config: {file: application.yml, linger.ms: 7}}
+  - {name: till, topic: orders, rate: 10/s, record_size: 1 KiB, client: franz-go, client_options: {retry_backoff: 1 s}}
+consumers:
+  - {group: billing, topics: [orders], members: 2, processing: {time: 1 ms}, config: {file: application.yml}}
+  - {group: sums, topics: [orders], members: 2, processing: {time: 1 ms}, framework: streams, forward: copies-1}
+`
+	files := map[string]string{
+		"kafka.yaml": `apiVersion: kafka.strimzi.io/v1beta2
+kind: Kafka
+metadata: {name: main}
+spec:
+  kafka:
+    replicas: 3
+    config:
+      log.retention.hours: 24
+      num.io.threads: 16
+`,
+		"application.yml": `spring:
+  kafka:
+    producer:
+      acks: 1
+      client-id: till
+    properties:
+      bootstrap.servers: kafka:9092
+`,
+	}
+	s, problems := parseWithFiles(source, files, scenario.Override{Path: "consumers.billing.config.max.poll.records", Value: "9"}, scenario.Override{Path: "topics.copies-2.config.segment.ms", Value: "5000"})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	for _, c := range []struct {
+		path string
+		want scenario.EffectiveSetting
+	}{
+		{"cluster", scenario.EffectiveSetting{Name: "num.io.threads", Value: "4", Source: "test.yaml:3"}},
+		{"cluster", scenario.EffectiveSetting{Name: "log.retention.hours", Value: "24", Source: "kafka.yaml:8"}},
+		{"cluster", scenario.EffectiveSetting{Name: "num.network.threads", Value: "3", DefaultOf: "Kafka"}},
+		{"topics.orders", scenario.EffectiveSetting{Name: "retention.ms", Value: "86400000", Source: "kafka.yaml:8"}},
+		{"topics.copies-1", scenario.EffectiveSetting{Name: "segment.ms", Value: "604800000", DefaultOf: "Kafka"}},
+		{"topics.copies-2", scenario.EffectiveSetting{Name: "segment.ms", Value: "5000", Source: "--set"}},
+		{"producers.shop", scenario.EffectiveSetting{Name: "acks", Value: "1", Source: "application.yml:4"}},
+		{"producers.shop", scenario.EffectiveSetting{Name: "linger.ms", Value: "7", Source: "test.yaml:6"}},
+		{"producers.shop", scenario.EffectiveSetting{Name: "enable.idempotence", Value: "false"}}, // implied by acks=1
+		{"producers.shop", scenario.EffectiveSetting{Name: "bootstrap.servers", Value: "kafka:9092", Source: "application.yml:7", Status: kafkaconfig.Harmless, Reason: "Names, addresses and paths do not change timing or durability"}},
+		{"producers.till", scenario.EffectiveSetting{Name: "linger.ms", Value: "10", DefaultOf: "franz-go"}},
+		{"producers.till", scenario.EffectiveSetting{Name: "compression.type", Value: "snappy", DefaultOf: "franz-go"}},
+		{"producers.till", scenario.EffectiveSetting{Name: "retry_backoff", Value: "1 s", Source: "test.yaml:7"}},
+		{"producers.till", scenario.EffectiveSetting{}}, // franz-go has no buffer.memory
+		{"producers.sums", scenario.EffectiveSetting{Name: "linger.ms", Value: "100", DefaultOf: "Kafka Streams"}},
+		{"consumers.billing", scenario.EffectiveSetting{Name: "max.poll.records", Value: "9", Source: "--set"}},
+		{"consumers.billing", scenario.EffectiveSetting{Name: "enable.auto.commit", Value: "false", DefaultOf: "Spring Boot"}},
+		{"consumers.sums", scenario.EffectiveSetting{Name: "max.poll.records", Value: "1000", DefaultOf: "Kafka Streams"}},
+	} {
+		name := c.want.Name
+		if name == "" {
+			name = "buffer.memory"
+		}
+		if got := effectiveSetting(s, c.path, name); got != c.want {
+			t.Errorf("%s of %s: %+v, want %+v", name, c.path, got, c.want)
+		}
+	}
+	const want = "3 from this scenario, 1 from kafka.yaml, 2 from --set, 1 from application.yml, the rest are defaults"
+	if summary, files := s.SummarizeSettingSources(); summary != want || !files {
+		t.Errorf("the scenario rests on %q, want %q", summary, want)
+	}
+}
+
+// Writing a listed value into the scenario explicitly must not change the hash.
+func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
+	t.Parallel()
+	const set = "producers.web.config.acks=1"
+	before := mustParse(t, allSectionsScenario, set)
+	checked := 0
+	for _, owner := range before.EffectiveSettings() {
+		for _, e := range owner.Settings {
+			path := fmt.Sprintf("%s.config.%s", owner.Paths[0], e.Name)
+			if strings.Contains(e.Name, "_") {
+				path = fmt.Sprintf("%s.client_options.%s", owner.Paths[0], e.Name)
+			}
+			spec, problems := Scenario("test.yaml", []byte(allSectionsScenario), Options{Overrides: append(mustParseOverrides(t, set), scenario.Override{Path: path, Value: e.Value})})
+			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" { // setting it alone also changes the maximum backoff
+				continue
+			}
+			if checked++; spec.SHA256 != before.SHA256 {
+				t.Errorf("%s=%s is another scenario", path, e.Value)
+			}
+		}
+	}
+	if checked < 100 {
+		t.Errorf("only %d settings could be said", checked)
+	}
+}

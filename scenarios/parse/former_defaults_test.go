@@ -1,0 +1,32 @@
+package parse
+
+import "testing"
+
+// A franz-go client uses the defaults of the current version. Measurements made with an older
+// version are parsed with that version's defaults.
+func TestFormerDefaultsRestoreOldFranzGoSettings(t *testing.T) {
+	const source = `scenario: x
+duration: 10 s
+cluster: {kafka: "4.3", brokers: 3}
+topics:
+  - {name: t, partitions: 1, replication_factor: 3}
+producers:
+  - {name: p, topic: t, rate: 1/s, record_size: 100 B, client: franz-go}
+consumers:
+  - {group: told, topics: [t], members: 1, processing: {time: 1 ms}, client: franz-go, config: {auto.offset.reset: latest}}
+  - {group: g, topics: [t], members: 1, processing: {time: 1 ms}, client: franz-go}
+`
+	today, problems := Scenario("x", []byte(source), Options{})
+	checkSingleProblem(t, problems, "")
+	before, problems := Scenario("x", []byte(source), Options{Overrides: today.LegacyDefaultOverrides()})
+	checkSingleProblem(t, problems, "")
+	if today.Groups[1].Config.ResetRewind == 0 || !before.Groups[1].Config.ResetEarliest || before.Groups[1].Config.ResetRewind != 0 {
+		t.Errorf("after a loss it goes back %v today, and %v before", today.Groups[1].Config.ResetRewind, before.Groups[1].Config.ResetRewind)
+	}
+	if before.Groups[0].Config.ResetEarliest {
+		t.Error("a group that is told where to begin is told otherwise")
+	}
+	if before.SHA256 == today.SHA256 { // the default buffer size differs
+		t.Error("other defaults mean the same")
+	}
+}

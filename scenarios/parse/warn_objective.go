@@ -1,0 +1,105 @@
+package parse
+
+import (
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// warnAboutVacuousObjectives warns about input that leaves objectives with nothing to measure, or
+// lets them pass for the wrong reason.
+func (s *resolver) warnAboutVacuousObjectives() {
+	for i := range s.spec.Faults {
+		s.warnAboutFaultInWarmup(i)
+	}
+	for i := range s.spec.Producers {
+		if p := &s.spec.Producers[i]; isZeroRate(&p.Rate) {
+			s.warn(s.file.producers.val[i].node.pos, "producer %s writes nothing: its rate is 0; give it one", p.Name)
+		}
+	}
+	written := s.spec.WrittenTopics(func(int) bool { return true })
+	for i := range s.spec.Groups {
+		s.warnAboutEmptyTopics(i, written)
+	}
+	s.warnAboutAcksZeroObjective()
+}
+
+// warnAboutFaultInWarmup warns about a fault during the warm-up, which the metrics exclude. A fault
+// that starts at time 0 or has a lasting effect is accepted if it outlasts the warm-up.
+func (s *resolver) warnAboutFaultInWarmup(fault int) {
+	f, warmup := &s.spec.Faults[fault], s.spec.Warmup
+	if f.Process != nil || f.At >= warmup || (f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup) {
+		return
+	}
+	s.warn(s.file.faults.val[fault].node.pos, "fault %d (%s) begins at %s, within the warm-up of %s, which latency, lag and stall figures leave out; let it begin later, or make the warmup shorter",
+		fault+1, s.spec.DescribeFault(f), quantity.FormatDuration(f.At), quantity.FormatDuration(warmup))
+}
+
+// warnAboutEmptyTopics warns about a group none of whose topics has a producer.
+func (s *resolver) warnAboutEmptyTopics(group int, written []bool) {
+	const maxNames = 3
+	var names []string
+	for _, t := range s.spec.Groups[group].Topics {
+		if written[t] {
+			return
+		}
+		if len(names) < maxNames {
+			names = append(names, s.spec.Topics[t].Name)
+		}
+	}
+	s.warn(s.file.consumers.val[group].node.pos, "group %s reads %s, to which nobody writes; add a producer",
+		s.spec.Groups[group].Name, strings.Join(names, ", "))
+}
+
+// warnAboutAcksZeroObjective warns about the first objective on acknowledged record loss that
+// covers a producer with acks=0, whose losses it cannot detect.
+func (s *resolver) warnAboutAcksZeroObjective() {
+	var acksZero []*scenario.Producer
+	for i := range s.spec.Producers {
+		if p := &s.spec.Producers[i]; p.Config.Acks == scenario.AcksNone && len(acksZero) < maxSuggestionCandidates {
+			acksZero = append(acksZero, p)
+		}
+	}
+	for i := range s.spec.Objectives {
+		name, labels, _ := strings.Cut(s.spec.Objectives[i].Metric, "{")
+		switch name {
+		case "records.lost.acked", "durability.acked", "durability.acked.nines", "loss.probability", "loss.bound.acked":
+		default:
+			continue
+		}
+		for _, p := range acksZero {
+			if metricCountsProducer(s.spec, strings.TrimSuffix(labels, "}"), p) {
+				s.warn(s.file.objectives.val[i].node.pos, "%s sees no loss of producer %s, which asks for no acknowledgement (acks=0); judge records.lost.unconfirmed too",
+					name, p.Name)
+				return
+			}
+		}
+	}
+}
+
+// metricCountsProducer reports whether a metric with these labels includes the records of producer
+// p.
+func metricCountsProducer(s *scenario.Spec, labels string, p *scenario.Producer) bool {
+	for pair := range strings.SplitSeq(labels, ",") {
+		key, value, _ := strings.Cut(pair, "=")
+		matches := key == "" || key == "producer" && value == p.Name
+		for _, t := range p.TopicIndexes() {
+			topic := &s.Topics[t]
+			matches = matches || key == "topic" && value == topic.Name || key == "cluster" && value == s.Clusters[topic.Cluster].Name
+		}
+		if !matches {
+			return false
+		}
+	}
+	return true
+}
+
+// isZeroRate reports whether a rate curve is always 0.
+func isZeroRate(c *scenario.RateCurve) bool {
+	maxNames := c.Peak
+	for _, p := range c.Points {
+		maxNames = max(maxNames, p.Rate)
+	}
+	return maxNames == 0
+}

@@ -1,0 +1,80 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// objectivesScenario has an objective on the record loss in a broker crash. Its 1,000 records per
+// second of 1 KiB are a negligible load for m5.large instances.
+const objectivesScenario = `scenario: judged
+duration: 1 min
+warmup: 10 s
+cluster: {brokers: 3, hardware: m5.large-gp3}
+topics:
+  - {name: orders, partitions: 3, replication_factor: 3}
+  - {name: invoices, partitions: 3, replication_factor: 3}
+producers:
+  - {name: checkout, topic: orders, rate: 1000/s, record_size: 1 KiB, client: java}
+  - {name: office, topic: invoices, rate: 1000/s, record_size: 1 KiB, client: java}
+consumers:
+  - {group: billing, topics: [orders], members: 1, processing: {time: 0.1 ms}}
+faults:
+  - {at: 20 s, kind: broker_crash, target: broker 1, duration: 10 s}
+objectives:
+  - records.lost.acked{topic=orders} == 0
+`
+
+// Each override that makes an objective meaningless must cause a warning.
+func TestWarnsAboutVacuousObjectives(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		set  string
+		want string // substring of the only warning; "" if none is expected
+	}{
+		{"seed=2", ""},
+		{"faults.0.at=9 s", "fault 1 (broker crash: broker 1) begins at 9 s, within the warm-up of 10 s"},
+		{"faults.0.at=10 s", ""},
+		{"faults.0.at=0 s", "within the warm-up"},
+		{"faults.0={at: 0 s, kind: broker_stop, target: broker 1, duration: 30 s}", ""}, // the broker returns after the warm-up
+		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2}", ""},        // the disk is still slow when the warm-up ends
+		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2, duration: 5 s}", "within the warm-up"},
+		{"producers.checkout.rate=0/s", "producer checkout writes nothing: its rate is 0"},
+		{"producers.checkout.rate={shape: steps, steps: [{at: 0 s, rate: 0/s}, {at: 30 s, rate: 5/s}]}", ""},
+		{"producers.checkout.topic=invoices", "group billing reads orders, to which nobody writes"},
+		{"producers.checkout.config.acks=0", "records.lost.acked sees no loss of producer checkout"},
+		{"producers.office.config.acks=0", ""}, // no objective covers this producer's topic
+		// Three replicas of 120,000/s · 1 KiB on 3 brokers are 123 MB/s per broker, plus 1 MB/s
+		// from the producer office. The disk sustains 81.25 MB/s and has credit for 30 min at
+		// 131.07 MB/s, so the credit lasts 49.82 · 30 / (123.9 − 81.25) = 35 min.
+		{"producers.checkout.rate=120k/s", "it needs 124 MB/s of each broker's disk, which sustains 81 MB/s; that holds for about 35 min"},
+		{"producers.checkout.rate=75k/s", ""},
+		{"producers.checkout.rate={shape: diurnal, peak: 120k/s, peak_to_trough: 5}", ""}, // burst credit recovers at night
+	} {
+		var messages []string
+		for _, w := range mustParse(t, objectivesScenario, c.set).Warnings {
+			messages = append(messages, w.Message)
+		}
+		if all := strings.Join(messages, "\n"); len(messages) > 1 || (c.want == "") != (len(messages) == 0) || !strings.Contains(all, c.want) {
+			t.Errorf("%s: %q; want %q", c.set, messages, c.want)
+		}
+	}
+}
+
+// The entries of expect: are parsed like objectives, but are kept separately and are not hashed.
+func TestExpectDoesNotChangeObjectivesOrHash(t *testing.T) {
+	t.Parallel()
+	without := mustParse(t, objectivesScenario)
+	with := mustParse(t, objectivesScenario+"expect:\n  - max(produce.stall) < 16 s\n")
+	if with.SHA256 != without.SHA256 || len(with.Objectives) != 1 || len(without.Expectations) != 0 {
+		t.Errorf("hash %s and %s, %d objectives", with.SHA256, without.SHA256, len(with.Objectives))
+	}
+	if len(with.Expectations) != 1 || with.Expectations[0].Aggregate != scenario.AggregateMax || with.Expectations[0].Value != 16 {
+		t.Errorf("expect: %+v", with.Expectations)
+	}
+	if messages := mustReject(t, objectivesScenario+"expect:\n  - max(produce.stal) < 16 s\n"); !strings.Contains(messages, "did you mean produce.stall?") {
+		t.Errorf("%s", messages)
+	}
+}

@@ -1,0 +1,179 @@
+package parse
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A replicaLayout approximates the replica placement of a cluster before a run chooses it. It uses
+// the file's assignment or else round-robin, which gives each broker as many replicas and leaders
+// as Kafka does.
+type replicaLayout struct {
+	replicas [][]int
+	topics   []int
+}
+
+func clusterLayout(s *scenario.Spec, cluster int) (l replicaLayout) {
+	brokers, next := len(s.Clusters[cluster].InitialBrokers()), 0
+	for i := range s.Topics {
+		t := &s.Topics[i]
+		if t.Cluster != cluster {
+			continue
+		}
+		l.topics = append(l.topics, slices.Repeat([]int{i}, t.Partitions)...)
+		l.replicas = append(l.replicas, t.Assignment...)
+		for range t.Partitions - len(t.Assignment) {
+			replicas := make([]int, t.ReplicationFactor)
+			for k := range replicas {
+				replicas[k] = (next+k)%brokers + 1
+			}
+			l.replicas, next = append(l.replicas, replicas), next+1
+		}
+	}
+	return l
+}
+
+// throttledTraffic is the rate of new records, in bytes per second per broker, that counts against
+// the replication throttle.
+type throttledTraffic struct{ sendRate, receiveRate []float64 }
+
+// addPartition adds a partition that receives rate bytes per second and is gaining the replicas in
+// adding. The leader's throttle counts traffic to all followers, including in-sync ones
+// (KafkaApis.handleFetchRequest, sizeOfThrottledPartitions).
+func (t *throttledTraffic) addPartition(rate float64, current, adding []int) {
+	if len(current) == 0 || len(adding) == 0 {
+		return
+	}
+	t.sendRate[current[0]] += rate * float64(len(current)-1+len(adding))
+	for _, b := range adding {
+		t.receiveRate[b] += rate
+	}
+}
+
+// addReplacedBroker adds the traffic of a broker that re-replicates all its partitions.
+func (t *throttledTraffic) addReplacedBroker(l *replicaLayout, inflow []float64, broker int) {
+	for p, replicas := range l.replicas {
+		if slices.Contains(replicas, broker) {
+			t.addPartition(inflow[l.topics[p]], slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return b == broker }), []int{broker})
+		}
+	}
+}
+
+// warnAboutThrottles warns about reassignments that never finish because new records use up the
+// throttle.
+func (s *resolver) warnAboutThrottles(cluster int) {
+	c := &s.spec.Clusters[cluster]
+	if !s.spec.HasReplicaMoves() {
+		return
+	}
+	l := clusterLayout(s.spec, cluster)
+	newTraffic := func() throttledTraffic {
+		return throttledTraffic{make([]float64, len(c.Brokers)+1), make([]float64, len(c.Brokers)+1)}
+	}
+	if c.ReplacesBrokers() && c.Operator.Throttle != scenario.Unthrottled {
+		t := newTraffic()
+		t.addReplacedBroker(&l, s.spec.PartitionInflow(0), 1)
+		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.throttle.node.pos, float64(c.Operator.Throttle))
+	}
+	for _, i := range s.spec.ReplicaMoveFaults(cluster) {
+		f, t := &s.spec.Faults[i], newTraffic()
+		inflow := s.spec.PartitionInflow(f.At)
+		if f.Kind == scenario.ReplaceBroker {
+			t.addReplacedBroker(&l, inflow, max(1, f.Target.Node))
+		} else {
+			for p, to := range scenario.PlanReassignment(s.spec, f, l.replicas, l.topics) {
+				if from := l.replicas[p]; to != nil {
+					t.addPartition(inflow[l.topics[p]], from, slices.DeleteFunc(slices.Clone(to), func(b int) bool { return slices.Contains(from, b) }))
+					l.replicas[p] = to
+				}
+			}
+		}
+		if given := &s.file.faults.val[i].val.throttle; given.valid {
+			s.warnIfThrottleTooLow(&t, &given.node.pos, float64(f.Move.Throttle))
+		}
+	}
+}
+
+func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, throttle float64) {
+	needs, reason := slices.Max(t.receiveRate), "a broker gets %s of new records for the replicas that it is to copy"
+	if sends := slices.Max(t.sendRate); sends > needs {
+		needs, reason = sends, "a leader sends %s of new records of the partitions that move, which the throttle counts for replicas in sync too"
+	}
+	if throttle <= needs {
+		s.warnCaveat(*pos, "the throttle of %s is below the traffic, so the move never ends: %s; raise it, to %s say",
+			formatRoughByteRate(throttle), fmt.Sprintf(reason, formatRoughByteRate(needs)), formatRoughByteRate(2*needs))
+	}
+}
+
+// formatRoughByteRate formats bytes per second with about three significant digits.
+func formatRoughByteRate(v float64) string {
+	if v < 1e6 {
+		return quantity.FormatNumber(math.Round(v/1e3)) + " KB/s"
+	}
+	scale := math.Pow(10, math.Floor(math.Log10(v))-2)
+	return fmt.Sprintf("%.10g MB/s", math.Round(v/scale)*scale/1e6)
+}
+
+// warnAboutFullDisks warns about the first disk that is too small for the retained data, even if it
+// fills after the scenario ends. It checks the initial placement and the placement after each
+// reassignment.
+func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
+	if !s.spec.HasDiskCapacityLimit() {
+		return
+	}
+	l, inflow := clusterLayout(s.spec, cluster), s.spec.PartitionInflow(0)
+	from, moved := time.Duration(0), ""
+	for _, i := range append(s.spec.ReplicaMoveFaults(cluster), -1) {
+		until := 100 * scenario.Year
+		if i >= 0 {
+			until = s.spec.Faults[i].At
+		}
+		if b, full := firstFullDisk(s.spec, cluster, &l, inflow, until); b != nil {
+			s.warnCaveat(pos, "the disk of broker %d (%s) is full after about %s at this rate and retention%s, and the broker stops; "+
+				"keep less (retention.ms, retention.bytes), or add disk or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), formatRoughDuration(float64(max(from, full))), moved)
+			return
+		}
+		if i < 0 || s.spec.Faults[i].Kind == scenario.ReplaceBroker {
+			continue
+		}
+		for p, to := range scenario.PlanReassignment(s.spec, &s.spec.Faults[i], l.replicas, l.topics) {
+			if to != nil {
+				l.replicas[p] = to
+			}
+		}
+		from, moved = until, fmt.Sprintf(", with the %s of line %d", s.spec.Faults[i].Kind, s.spec.Faults[i].Line)
+	}
+}
+
+// firstFullDisk returns the broker whose disk fills first, and when. The broker is nil if no disk
+// fills by until.
+func firstFullDisk(s *scenario.Spec, cluster int, l *replicaLayout, inflow []float64, until time.Duration) (full *scenario.Broker, at time.Duration) {
+	brokers := s.Clusters[cluster].Brokers
+	fullAt := func(at time.Duration) *scenario.Broker {
+		used := make([]float64, len(brokers))
+		for p, replicas := range l.replicas {
+			bytes := peakDiskUsage(s, l.topics[p], inflow[l.topics[p]], at)
+			for _, id := range replicas {
+				if used[id-1] += bytes; brokers[id-1].Hardware.Disk > 0 && used[id-1] >= float64(brokers[id-1].Hardware.Disk) {
+					return &brokers[id-1]
+				}
+			}
+		}
+		return nil
+	}
+	full, at = fullAt(until), until
+	for before := time.Duration(0); full != nil && at-before > at/1000+1; {
+		middle := before + (at-before)/2
+		if b := fullAt(middle); b != nil {
+			full, at = b, middle
+		} else {
+			before = middle
+		}
+	}
+	return full, at
+}

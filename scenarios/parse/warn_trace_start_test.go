@@ -1,0 +1,45 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRunStartTimeComesFromTraces(t *testing.T) {
+	t.Parallel()
+	const twoTraces = `
+scenario: t
+duration: 1 min
+cluster: {brokers: 3}
+topics: [{name: e, partitions: 3, replication_factor: 3}]
+producers:
+  - {name: a, topic: e, rate: {shape: trace, file: a.csv}, record_size: 100 B}
+  - {name: b, topic: e, rate: {shape: trace, file: b.csv}, record_size: 100 B}
+`
+	for _, c := range []struct{ a, b, startTime, caveat string }{
+		{"0,1\n60,2\n", "0,1\n", "", ""},
+		{"2026-03-31 14:30,1\n2026-03-31 14:45,1\n", "0,1\n", "2026-03-31T14:30:00", ""},
+		{"0,1\n", "14:30,1\n", "14:30:00", ""},
+		{"14:30,1\n", "14:31,1\n", "14:30:00", ""},
+		{"14:30,1\n", "0:00,1\n", "14:30:00", "a.csv begins at 14:30 and b.csv at 00:00, and each begins with the run"},
+		{"1774967400,1\n", "2026-03-31T16:30:00+02:00,1\n", "2026-03-31T14:30:00Z", ""},
+		{"1774967400,1\n", "16:30,1\n", "2026-03-31T14:30:00Z", ""}, // no warning, because 16:30 without a zone could be 14:30 UTC
+	} {
+		read := func(name string) ([]byte, error) {
+			return []byte(map[string]string{"a.csv": c.a, "b.csv": c.b}[name]), nil
+		}
+		spec, problems := Scenario("t.yaml", []byte(twoTraces), Options{ReadFile: read})
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		caveats := ""
+		for _, w := range spec.Warnings {
+			if w.Doubt {
+				caveats += w.Message
+			}
+		}
+		if spec.StartClockTime() != c.startTime || !strings.Contains(caveats, c.caveat) || c.caveat == "" && caveats != "" {
+			t.Errorf("%q and %q begin at %q with the doubts %q; want %q and %q", c.a, c.b, spec.StartClockTime(), caveats, c.startTime, c.caveat)
+		}
+	}
+}

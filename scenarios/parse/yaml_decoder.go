@@ -1,0 +1,298 @@
+package parse
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// A yamlValue holds the decoded value of a key. It is valid once it has been decoded without
+// errors.
+type yamlValue[T any] struct {
+	val   T
+	node  *node // nil if the key is absent
+	valid bool
+}
+
+func (v *yamlValue[T]) set(n *node, val T) { v.val, v.node, v.valid = val, n, true }
+
+// orDefault returns the value, or fallback if the key is absent or invalid.
+func (v *yamlValue[T]) orDefault(fallback T) T {
+	if v.valid {
+		return v.val
+	}
+	return fallback
+}
+
+// isSet reports whether the key is present, whether or not its value is valid.
+func (v *yamlValue[T]) isSet() bool { return v.node != nil }
+
+// A decoder decodes one type of value from a node and describes it in JSON Schema. Defining both
+// together keeps the parser and the schema consistent. The label argument names the value in error
+// messages.
+type decoder struct {
+	decode func(r *parser, label string, n *node)
+	schema func() *jsonSchema
+}
+
+// A mapField describes one key of a map.
+type mapField struct {
+	key      string
+	doc      string // description for the JSON Schema and the reference
+	required bool
+	decoder  decoder
+}
+
+// A mapSchema describes the keys of one kind of map.
+type mapSchema struct {
+	name   string // for messages, such as "a topic"
+	fields []mapField
+}
+
+// scalarDecoder returns a decoder for a scalar that parse converts to T.
+func scalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error), schema func() *jsonSchema) decoder {
+	return decoder{schema: schema, decode: func(r *parser, label string, n *node) {
+		dst.node = n
+		if n.kind == emptyNode {
+			r.errorf(n.pos, "%s is empty; it must be a single value", label)
+			return
+		}
+		if n.kind != scalarNode {
+			r.errorf(n.pos, "%s is %s; it must be a single value", label, n.describe())
+			return
+		}
+		v, err := parse(n.text)
+		if err != nil {
+			r.errorf(n.pos, "%s: %s %v", label, quantity.Quote(n.text), err)
+			return
+		}
+		if _, text := any(v).(string); !text {
+			r.warnAboutThousandsSeparator(n)
+		}
+		dst.set(n, v)
+	}}
+}
+
+// unquotedDecoder is like scalarDecoder, but rejects quoted text. It is used for numbers and
+// booleans.
+func unquotedDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error), schema func() *jsonSchema) decoder {
+	f := scalarDecoder(dst, parse, schema)
+	decode := f.decode
+	f.decode = func(r *parser, label string, n *node) {
+		if n.kind == scalarNode && n.quoted {
+			dst.node = n
+			r.errorf(n.pos, "%s: %s is text, as it is in quotes; write it without them", label, strconv.Quote(n.text))
+			return
+		}
+		decode(r, label, n)
+	}
+	return f
+}
+
+// intDecoder decodes an integer in the range [low, high].
+func intDecoder(dst *yamlValue[int], low, high int) decoder {
+	bounds := quantity.FormatInt(int64(low)) + " to " + quantity.FormatInt(int64(high))
+	return unquotedDecoder(dst, func(text string) (int, error) {
+		v, err := strconv.ParseInt(text, 10, 64)
+		if plain := quantity.StripSeparators(text); plain != text {
+			return 0, fmt.Errorf("has its digits in groups; write %s", plain)
+		}
+		if errors.Is(err, strconv.ErrRange) {
+			return 0, fmt.Errorf("is out of range; write a whole number from %s", bounds)
+		}
+		if err != nil && quantity.IsNumber(text) {
+			return 0, fmt.Errorf("is not a whole number; write one from %s", bounds)
+		}
+		if err != nil {
+			return 0, fmt.Errorf("is not a number; write a whole one from %s", bounds)
+		}
+		if v < int64(low) || v > int64(high) {
+			return 0, fmt.Errorf("is out of range; write a whole number from %s", bounds)
+		}
+		return int(v), nil
+	}, func() *jsonSchema {
+		return &jsonSchema{Type: "integer", Minimum: floatPtr(low), Maximum: floatPtr(high)}
+	})
+}
+
+// seedDecoder decodes an unsigned 64-bit integer.
+func seedDecoder(dst *yamlValue[uint64]) decoder {
+	return unquotedDecoder(dst, func(text string) (uint64, error) {
+		v, err := strconv.ParseUint(text, 10, 64)
+		if err != nil {
+			return 0, fmt.Errorf("is not a seed; write a whole number from 0 to %d", uint64(math.MaxUint64))
+		}
+		return v, nil
+	}, func() *jsonSchema { return &jsonSchema{Type: "integer", Minimum: floatPtr(0)} })
+}
+
+// floatDecoder decodes a number without a unit in the range [low, high].
+func floatDecoder(dst *yamlValue[float64], low, high float64) decoder {
+	return unquotedDecoder(dst, func(text string) (float64, error) {
+		v, err := quantity.DecodeNumber(text)
+		if err == nil && (v < low || v > high) {
+			err = fmt.Errorf("is out of range; write a number from %s to %s", quantity.FormatNumber(low), quantity.FormatNumber(high))
+		}
+		return v, err
+	}, func() *jsonSchema {
+		return &jsonSchema{Type: "number", Minimum: floatPtr(low), Maximum: floatPtr(high)}
+	})
+}
+
+// ratioDecoder decodes a ratio in the range [low, high], written as 5 % or 0.05.
+func ratioDecoder(dst *yamlValue[float64], low, high float64) decoder {
+	return scalarDecoder(dst, func(text string) (float64, error) {
+		v, err := quantity.DecodeRatio(text)
+		if err == nil && (v < low || v > high) {
+			err = fmt.Errorf("is out of range; write a ratio from %s to %s (%s %% to %s %%)",
+				quantity.FormatNumber(low), quantity.FormatNumber(high), quantity.FormatNumber(low*100), quantity.FormatNumber(high*100))
+		}
+		return v, err
+	}, func() *jsonSchema {
+		return &jsonSchema{OneOf: []*jsonSchema{
+			{Type: "number", Minimum: floatPtr(low), Maximum: floatPtr(high)},
+			{Type: "string", Pattern: `^ *[-+]?(\d+(\.\d*)?|\.\d+)([eE][-+]?\d+)? *%? *$`},
+		}}
+	})
+}
+
+// durationDecoder decodes a duration with a unit that is at least low.
+func durationDecoder(dst *yamlValue[time.Duration], low time.Duration) decoder {
+	return scalarDecoder(dst, func(text string) (time.Duration, error) {
+		v, err := quantity.DecodeDuration(text)
+		if err == nil && v < low {
+			if low == 1 {
+				return 0, errors.New("must be longer than 0, such as 2 min")
+			}
+			err = fmt.Errorf("is too short; the least is %s", quantity.FormatDuration(low))
+		}
+		return v, err
+	}, quantityJSONSchema(quantity.DurationKind()))
+}
+
+// sizeDecoder decodes a data size with a unit, from 1 byte to high.
+func sizeDecoder(dst *yamlValue[unit.Bytes], high unit.Bytes) decoder {
+	return scalarDecoder(dst, func(text string) (unit.Bytes, error) {
+		v, err := quantity.DecodeBytes(text)
+		if err == nil && (v < 1 || v > int64(high)) {
+			err = fmt.Errorf("is out of range; write a size from 1 B to %s", quantity.FormatBytes(high))
+		}
+		return unit.Bytes(v), err
+	}, quantityJSONSchema(quantity.SizeKind()))
+}
+
+// throughputDecoder decodes a rate in bytes per second, such as 200 MB/s.
+func throughputDecoder(dst *yamlValue[unit.ByteRate]) decoder {
+	return scalarDecoder(dst, func(text string) (unit.ByteRate, error) {
+		v, err := quantity.ParseThroughput(text)
+		if err == nil && !scenario.IsValidThroughput(v) {
+			err = errors.New("is out of range; it must be " + scenario.ThroughputRange)
+		}
+		return v, err
+	}, quantityJSONSchema(quantity.ByteRateKind()))
+}
+
+// boolDecoder decodes true or false.
+func boolDecoder(dst *yamlValue[bool]) decoder {
+	return unquotedDecoder(dst, func(text string) (bool, error) {
+		switch text {
+		case "true":
+			return true, nil
+		case "false":
+			return false, nil
+		}
+		return false, errors.New("is not a flag; write true or false")
+	}, func() *jsonSchema { return &jsonSchema{Type: "boolean"} })
+}
+
+// An enumChoice pairs an enum value with its spelling in a scenario file.
+type enumChoice[T any] struct {
+	text string
+	val  T
+}
+
+// enumChoices pairs each value with the text that its String method returns.
+func enumChoices[T fmt.Stringer](values ...T) []enumChoice[T] {
+	choices := make([]enumChoice[T], len(values))
+	for i, v := range values {
+		choices[i] = enumChoice[T]{v.String(), v}
+	}
+	return choices
+}
+
+// enumDecoder decodes one of the given choices.
+func enumDecoder[T any](dst *yamlValue[T], choices ...enumChoice[T]) decoder {
+	texts := make([]string, len(choices))
+	for i, w := range choices {
+		texts[i] = w.text
+	}
+	return scalarDecoder(dst, func(text string) (T, error) {
+		for _, w := range choices {
+			if w.text == text {
+				return w.val, nil
+			}
+		}
+		var none T
+		if len(texts) == 1 {
+			return none, fmt.Errorf("is not known; the only possible value is %s", texts[0])
+		}
+		if near := closeMatchHint(text, texts); near != "" {
+			return none, fmt.Errorf("is not known; %s Known are %s", near, strings.Join(texts, ", "))
+		}
+		return none, fmt.Errorf("is not known; write one of %s", strings.Join(texts, ", "))
+	}, func() *jsonSchema { return &jsonSchema{Type: "string", Enum: texts} })
+}
+
+// closeMatchHint returns "did you mean X?" for the known name closest to text, or "" if none is
+// close.
+func closeMatchHint(text string, known []string) string {
+	if hint := didYouMean(text, known, ""); strings.HasPrefix(hint, "did you mean ") {
+		return hint
+	}
+	return ""
+}
+
+// stringDecoder decodes a non-empty string.
+func stringDecoder(dst *yamlValue[string]) decoder {
+	return scalarDecoder(dst, func(text string) (string, error) {
+		if strings.TrimSpace(text) == "" {
+			return "", errors.New("is empty; write some text")
+		}
+		return strings.TrimSpace(text), nil
+	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number", "boolean"}, MinLength: 1} })
+}
+
+// nameDecoder decodes a name that is valid in labels, targets and override paths.
+func nameDecoder(dst *yamlValue[string]) decoder {
+	return scalarDecoder(dst, quantity.DecodeName, func() *jsonSchema {
+		return &jsonSchema{Types: []string{"string", "number", "boolean"}, Pattern: `^[A-Za-z0-9._-]{1,249}$`}
+	})
+}
+
+// referenceDecoder decodes a reference to a name defined elsewhere in the file. It accepts any
+// text, so that an invalid name is reported only where it is defined.
+func referenceDecoder(dst *yamlValue[string]) decoder {
+	return scalarDecoder(dst, func(text string) (string, error) { return text, nil }, namePatternDecoder(dst).schema)
+}
+
+// warnAboutThousandsSeparator warns about a number such as 1.000, which is parsed as 1 but may be
+// meant as one thousand.
+func (r *parser) warnAboutThousandsSeparator(n *node) {
+	if !strings.Contains(n.text, ".") {
+		return // fast path that avoids the regular expression
+	}
+	parts := regexp.MustCompile(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.text)
+	if parts != nil && n.kind == scalarNode {
+		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
+		r.notes = append(r.notes, note{n.pos, quantity.Quote(n.text) + " is " + number + strings.TrimSpace(parts[3]) + ", for a point stands before decimals; if thousands are meant, write " +
+			parts[1] + parts[2] + parts[3]})
+	}
+}

@@ -1,0 +1,290 @@
+package parse
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// mapDecoder decodes a map according to its mapSchema, and reports unknown and missing keys.
+func mapDecoder[T any](dst *yamlValue[T], schemaOf func(*T) mapSchema) decoder {
+	return decoder{
+		schema: func() *jsonSchema {
+			var example T
+			return schemaOf(&example).toJSONSchema()
+		},
+		decode: func(r *parser, label string, n *node) {
+			dst.node = n
+			s := schemaOf(&dst.val)
+			if n.kind != mapNode {
+				r.errorf(n.pos, "%s is %s; it must be a map with the keys %s", label, n.describe(), s.keyList())
+				return
+			}
+			dst.valid = true
+			s.decode(r, label, n)
+		},
+	}
+}
+
+func (s mapSchema) keyNames() []string {
+	names := make([]string, len(s.fields))
+	for i, f := range s.fields {
+		names[i] = f.key
+	}
+	return names
+}
+
+func (s mapSchema) keyList() string { return strings.Join(s.keyNames(), ", ") }
+
+// decode decodes each key of the map n, in file order.
+func (s mapSchema) decode(r *parser, label string, n *node) {
+	known := s.keyNames()
+	suggested := make(map[string]bool)
+	seen := make(map[string]mapEntry)
+	for _, e := range n.entries {
+		f, ok := s.lookupField(e.key)
+		if before, duplicate := seen[f.key]; ok && duplicate && e.pos.override == "" {
+			r.errorf(e.pos, "%s and %s are the same in %s; keep one", before.key, e.key, s.name)
+			continue
+		}
+		seen[f.key] = e
+		if !ok {
+			hint := didYouMean(e.key, known, "known keys")
+			for _, key := range known {
+				suggested[key] = suggested[key] || hint == "did you mean "+key+"?"
+			}
+			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.name, cmp.Or(s.settingHint(e.key), hint))
+			continue
+		}
+		if e.value = f.emptyIfNull(e.value); e.value.kind == emptyNode {
+			r.errorf(e.value.pos, "%s has no value; write one, or remove the key", e.key)
+			continue
+		}
+		f.decoder.decode(r, e.key, e.value)
+	}
+	for _, f := range s.fields {
+		if f.required && n.get(f.key) == nil && !suggested[f.key] {
+			r.errorf(n.pos, "%s is missing in %s; add %s: %s", f.key, describeMap(s.name, label), f.key, f.doc)
+		}
+	}
+}
+
+// settingHint returns a hint on where a Kafka setting belongs if it was written as a key of this
+// map. It returns "" if moving the setting would not help.
+func (s mapSchema) settingHint(name string) string {
+	scope := map[string]kafkaconfig.Scope{
+		"a cluster": kafkaconfig.BrokerScope, "a topic": kafkaconfig.TopicScope, "a fault": kafkaconfig.TopicScope, "a producer": kafkaconfig.ProducerScope, "a consumer group": kafkaconfig.ConsumerScope,
+	}[s.name]
+	if scope == 0 {
+		return ""
+	}
+	if _, used := kafkaconfig.FindRule(scope.Table().Rules(), name); used {
+		return "it is a setting of Kafka, which belongs in config: {" + name + ": …}"
+	}
+	if other := kafkaconfig.ScopeOf(name); other != 0 && !scope.Defines(name) {
+		return fmt.Sprintf("it is a %s setting of Kafka, which belongs in %s", other, other.Location())
+	}
+	return ""
+}
+
+// emptyIfNull turns a missing value into an empty list or map if the field has such a type, because
+// all entries of a section may be commented out.
+func (f *mapField) emptyIfNull(value *node) *node {
+	if value.kind != emptyNode {
+		return value
+	}
+	switch f.decoder.schema().Type {
+	case "array":
+		return &node{kind: listNode, pos: value.pos}
+	case "object":
+		return &node{kind: mapNode, pos: value.pos}
+	}
+	return value
+}
+
+// describeMap returns the name of a kind of map for messages, followed by its label if it is a list
+// item.
+func describeMap(name, label string) string {
+	if len(label) > 0 && label[len(label)-1] == ']' {
+		return name + " (" + label + ")"
+	}
+	return name
+}
+
+// keyAliases returns the alternative key names, each as {kind of map, alias, canonical key}.
+func keyAliases() [][3]string {
+	return [][3]string{
+		{"the scenario", "runs", "replications"},
+		{"a cluster", "zones", "racks"},
+		{"a broker", "zone", "rack"},
+		{"a broker", "az", "rack"},
+		{"a controller", "zone", "rack"},
+		{"a controller", "az", "rack"},
+	}
+}
+
+// lookupField finds a field by its key or an alias.
+func (s mapSchema) lookupField(key string) (mapField, bool) {
+	for _, alias := range keyAliases() {
+		if alias[0] == s.name && alias[1] == key {
+			key = alias[2]
+		}
+	}
+	for _, f := range s.fields {
+		if f.key == key {
+			return f, true
+		}
+	}
+	return mapField{}, false
+}
+
+// listDecoder decodes a list of at most maxLen elements.
+func listDecoder[T any](dst *yamlValue[[]T], maxLen int, element func(*T) decoder) decoder {
+	return decoder{
+		schema: func() *jsonSchema {
+			var example T
+			return &jsonSchema{Type: "array", Items: element(&example).schema()}
+		},
+		decode: func(r *parser, label string, n *node) {
+			dst.node = n
+			if n.kind != listNode {
+				r.errorf(n.pos, "%s is %s; it must be a list", label, n.describe())
+				return
+			}
+			if len(n.items) > maxLen {
+				r.errorf(n.pos, "%s has %d entries; at most %d are possible", label, len(n.items), maxLen)
+				return
+			}
+			dst.set(n, make([]T, len(n.items)))
+			for i, item := range n.items {
+				element(&dst.val[i]).decode(r, fmt.Sprintf("%s[%d]", label, i), item)
+			}
+		},
+	}
+}
+
+// A namedValue is an entry of a map whose keys are user-defined names.
+type namedValue[T any] struct {
+	name  string
+	pos   position
+	value yamlValue[T]
+}
+
+// namedMapDecoder decodes a map from at most maxLen names to maps with the same schema.
+func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaOf func(*T) mapSchema) decoder {
+	return decoder{
+		schema: func() *jsonSchema {
+			var example T
+			return &jsonSchema{Type: "object", MinProperties: 1, Additional: schemaOf(&example).toJSONSchema()}
+		},
+		decode: func(r *parser, label string, n *node) {
+			dst.node = n
+			if n.kind != mapNode {
+				r.errorf(n.pos, "%s is %s; it must be a map from names to settings, as in %s: {primary: {...}}", label, n.describe(), label)
+				return
+			}
+			if len(n.entries) > maxLen {
+				r.errorf(n.pos, "%s has %d entries; at most %d are possible", label, len(n.entries), maxLen)
+				return
+			}
+			dst.set(n, make([]namedValue[T], len(n.entries)))
+			for i, e := range n.entries {
+				if _, err := quantity.DecodeName(e.key); err != nil {
+					r.errorf(e.pos, "%s: the name %s %v", label, quantity.Quote(e.key), err)
+				}
+				dst.val[i].name, dst.val[i].pos = e.key, e.pos
+				mapDecoder(&dst.val[i].value, schemaOf).decode(r, e.key, e.value)
+			}
+		},
+	}
+}
+
+// A unionDecoder chooses a decoder by the kind of node: scalar, list or map. The decoders of
+// unsupported kinds are left zero.
+type unionDecoder struct{ scalar, list, object decoder }
+
+func (e unionDecoder) decoder() decoder {
+	return decoder{
+		schema: func() *jsonSchema {
+			s := &jsonSchema{}
+			for _, f := range []decoder{e.scalar, e.list, e.object} {
+				if f.schema != nil {
+					s.OneOf = append(s.OneOf, f.schema())
+				}
+			}
+			return s
+		},
+		decode: func(r *parser, label string, n *node) {
+			chosen := e.scalar
+			switch {
+			case n.kind == mapNode && e.object.decode != nil:
+				chosen = e.object
+			case n.kind == listNode && e.list.decode != nil:
+				chosen = e.list
+			}
+			chosen.decode(r, label, n)
+		},
+	}
+}
+
+// maxSettings limits the size of a map of settings. A Kafka 4.3 broker has about 300.
+const maxSettings = 500
+
+// settingsDecoder decodes a map with arbitrary keys and scalar values. The names and values are
+// validated later.
+func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
+	return decoder{
+		schema: func() *jsonSchema {
+			return &jsonSchema{Type: "object", Additional: &jsonSchema{Types: []string{"string", "number", "boolean"}}}
+		},
+		decode: func(r *parser, label string, n *node) {
+			dst.node = n
+			if n.kind != mapNode {
+				r.errorf(n.pos, "%s is %s; it must be a map of settings, as in %s: {name: value}", label, n.describe(), label)
+				return
+			}
+			if len(n.entries) > maxSettings {
+				r.errorf(n.pos, "%s has %d entries; at most %d are possible", label, len(n.entries), maxSettings)
+				return
+			}
+			var settings []scenario.Setting
+			for _, e := range n.entries {
+				if e.value.kind != scalarNode {
+					r.errorf(e.value.pos, "%s is %s; a setting has a single value", e.key, describeSettingValue(e.value))
+					continue
+				}
+				settings = append(settings, e.toSetting())
+			}
+			dst.set(n, settings)
+		},
+	}
+}
+
+// toSetting converts a map entry with a scalar value to a Setting.
+func (e *mapEntry) toSetting() scenario.Setting {
+	return scenario.Setting{
+		Name: e.key, Value: e.value.text,
+		Line: e.pos.line, Column: e.pos.column,
+		ValueLine: e.value.pos.line, ValueColumn: e.value.pos.column, ImportLocation: e.pos.importedFrom, DefaultOf: e.pos.framework,
+	}
+}
+
+// otherSettings returns the settings of a config: map that the models do not use directly. n may be
+// nil.
+func (n *node) otherSettings() []scenario.Setting {
+	if n == nil {
+		return nil
+	}
+	return n.extraSettings
+}
+
+func describeSettingValue(n *node) string {
+	if n.kind == emptyNode {
+		return "without a value"
+	}
+	return n.describe()
+}

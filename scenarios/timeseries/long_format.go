@@ -1,0 +1,113 @@
+package timeseries
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A rowGroup holds the rows with the same labels in a file that has several rows per timestamp.
+type rowGroup struct {
+	rows   []int
+	metric string // metric name, if the file has a column for it
+	labels string // for example topic="plays"
+}
+
+// columnHeading returns the heading of the column built from the group's rows, including the
+// group's labels.
+func (g rowGroup) columnHeading(heading string) string {
+	if g.metric != "" {
+		heading = g.metric
+	}
+	if g.labels == "" {
+		return heading
+	}
+	return heading + "{" + g.labels + "}"
+}
+
+// labelColumns returns the columns that distinguish rows with the same timestamp, such as a topic
+// or a broker. It returns nil if each timestamp has only one row.
+func (s *sheet) labelColumns(times []timestamp) []int {
+	if s.areRowsUnique(times, nil) {
+		return nil
+	}
+	var candidates []int
+	for i, heading := range s.headings {
+		first := s.firstValue(i)
+		if i != s.timeColumn && first != "" && (!hasNumber(first) || isLabelHeading(heading)) {
+			candidates = append(candidates, i)
+		}
+	}
+	for _, candidate := range candidates {
+		if s.areRowsUnique(times, []int{candidate}) {
+			return []int{candidate}
+		}
+	}
+	if s.areRowsUnique(times, candidates) {
+		return candidates
+	}
+	return nil
+}
+
+// isLabelHeading reports whether the numbers under a heading are identifiers, as under "broker" or
+// "partition".
+func isLabelHeading(heading string) bool {
+	m := ParseHeading(heading)
+	return m.Subject == UnknownSubject && m.RatePeriod == 0 && slices.ContainsFunc(splitWords(heading), func(w word) bool { return isEntityNoun(w.normalized) })
+}
+
+// areRowsUnique reports whether no two rows have the same time and the same labels.
+func (s *sheet) areRowsUnique(times []timestamp, labels []int) bool {
+	type key struct {
+		at     time.Duration
+		labels string
+	}
+	seen := make(map[key]bool, len(times))
+	for i := range times {
+		k := key{times[i].at, s.formatLabels(i, labels)}
+		if seen[k] {
+			return false
+		}
+		seen[k] = true
+	}
+	return true
+}
+
+// formatLabels formats the given columns of a row as Prometheus labels.
+func (s *sheet) formatLabels(row int, labels []int) string {
+	var pairs []string
+	for _, column := range labels {
+		pairs = append(pairs, fmt.Sprintf("%s=%q", s.headings[column], s.rows[row].cell(column)))
+	}
+	return strings.Join(pairs, ", ")
+}
+
+// groupRows groups the rows by their combination of labels, in file order.
+func (s *sheet) groupRows(labels []int) []rowGroup {
+	metric := slices.IndexFunc(labels, func(i int) bool { return isMetricNameHeading(s.headings[i]) })
+	indexByLabels := make(map[string]int)
+	var groups []rowGroup
+	for i := range s.rows {
+		key := s.formatLabels(i, labels)
+		index, ok := indexByLabels[key]
+		if !ok {
+			index, indexByLabels[key] = len(groups), len(groups)
+			g := rowGroup{labels: key}
+			if metric >= 0 {
+				others := slices.Concat(labels[:metric], labels[metric+1:])
+				g.metric, g.labels = s.rows[i].cell(labels[metric]), s.formatLabels(i, others)
+			}
+			groups = append(groups, g)
+		}
+		groups[index].rows = append(groups[index].rows, i)
+	}
+	return groups
+}
+
+// isMetricNameHeading reports whether a column holds metric names, as in exports from InfluxDB and
+// R. Rows with different metric names cannot be summed.
+func isMetricNameHeading(heading string) bool {
+	name := strings.Trim(foldCaseAndAccents(heading), "_ ")
+	return slices.Contains([]string{"metric", "variable", "measure", "measurement", "field", "kpi", "series", "metrik", "messwert", "metrique", "metrica"}, name)
+}

@@ -1,0 +1,77 @@
+package timeseries
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// alignTimes computes the table's times from those of its columns. If each column has its own
+// timestamps, as when brokers are scraped one after another, it uses an evenly spaced grid.
+func (t *Table) alignTimes() {
+	var union, medianSteps []time.Duration
+	var previous *time.Duration
+	for i := range t.columns {
+		at := t.columns[i].at
+		if len(at) == 0 || &at[0] == previous {
+			continue
+		}
+		previous = &at[0]
+		union = append(union, at...)
+		if step := medianStep(at); step > 0 {
+			medianSteps = append(medianSteps, step)
+		}
+	}
+	slices.Sort(union)
+	union = slices.Compact(union)
+	t.times.At = union
+	step := medianDuration(medianSteps)
+	if len(medianSteps) < 2 || len(union) < 2 {
+		return
+	}
+	if steps := int((union[len(union)-1]-union[0])/step) + 1; float64(len(union)) > 1.2*float64(steps) {
+		t.isResampled = true
+		t.times.At = make([]time.Duration, steps)
+		for i := range t.times.At {
+			t.times.At[i] = union[0] + time.Duration(i)*step
+		}
+	}
+}
+
+// medianStep returns the median interval between timestamps, or 0 if there are fewer than two.
+func medianStep(at []time.Duration) time.Duration {
+	var steps []time.Duration
+	for i := 1; i < len(at); i++ {
+		steps = append(steps, at[i]-at[i-1])
+	}
+	return medianDuration(steps)
+}
+
+// resample maps the values of a column onto the table's times, with NaN where there is none. On an
+// evenly spaced grid, a value stays valid until the next sample, for at most 1.5 steps to allow for
+// late samples.
+func (t *Table) resample(c *column, values []float64) []float64 {
+	if len(c.at) == len(t.times.At) && !t.isResampled {
+		return values
+	}
+	var maxAge time.Duration
+	if step := medianStep(c.at); t.isResampled || len(c.at) > 3 && 2*step >= 3*medianStep(t.times.At) {
+		maxAge = step + step/2
+	}
+	out := make([]float64, len(t.times.At))
+	next := 0 // index of the first sample after the current time
+	for i, at := range t.times.At {
+		for next < len(c.at) && c.at[next] <= at {
+			next++
+		}
+		switch {
+		case next > 0 && at-c.at[next-1] <= maxAge:
+			out[i] = values[next-1]
+		case next < len(c.at) && 3*(c.at[next]-at) < 2*maxAge: // the next sample is less than one step away
+			out[i] = values[next]
+		default:
+			out[i] = math.NaN()
+		}
+	}
+	return out
+}

@@ -1,0 +1,276 @@
+package timeseries
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	day         = 24 * time.Hour
+	maxDuration = 100 * 365 * day // the same limit as for durations in a scenario
+)
+
+// Times holds the timestamps of a table's values, in ascending order.
+type Times struct {
+	At          []time.Duration // relative to the first timestamp if IsWallClock, otherwise as written
+	IsWallClock bool            // the file has dates or times of day, not elapsed times
+	ClockTime                   // wall-clock time of the first timestamp
+}
+
+// findTimeColumn selects the time column: one whose cells are dates or times of day, or whose
+// heading names a time. It defaults to the first column.
+func (s *sheet) findTimeColumn() {
+	bestScore := 0
+	for column, heading := range s.headings {
+		score := 0
+		switch first := s.firstValue(column); {
+		case s.formats.isTime(first):
+			score += 2
+		case column > 0 && !hasNumber(s.firstValue(0)) && isUnixTimestamp(first):
+			score++
+		}
+		switch name := strings.Trim(foldCaseAndAccents(heading), "_@ "); {
+		case name == "time" || name == "timestamp":
+			score += 3
+		case isTimeHeading(name):
+			score += 2
+		case s.mayHoldElapsedTime(column) && ParseHeading(heading).RatePeriod == 0 && ParseHeading(heading).Subject != Lag && headingTimeUnit(heading) > 0:
+			score++
+		}
+		if score > bestScore {
+			s.timeColumn, bestScore = column, score
+		}
+	}
+	for _, r := range s.rows {
+		if s.timeColumn < len(r.cells) {
+			r.cells[s.timeColumn] = s.formats.normalizeTimeOfDay(r.cells[s.timeColumn])
+		}
+	}
+}
+
+// mayHoldElapsedTime reports whether a time unit in the column's heading may mark it as the time
+// column. Next to a numeric first column, "min" means minimum and "US" is a country.
+func (s *sheet) mayHoldElapsedTime(column int) bool {
+	first := s.headings[0]
+	return column == 0 || !hasNumber(s.firstValue(0)) || (first == "" || ParseHeading(first).Subject != UnknownSubject) && len(s.headings[column]) > len("min")
+}
+
+// isUnixTimestamp reports whether a cell looks like a Unix time in seconds or milliseconds.
+func isUnixTimestamp(cell string) bool {
+	whole, _, _ := strings.Cut(cell, ".")
+	return (len(whole) == 10 || len(whole) == 13) && whole[0] == '1' && strings.Trim(whole, "0123456789") == ""
+}
+
+// isTimeHeading reports whether a heading names a time column.
+func isTimeHeading(name string) bool {
+	for _, word := range []string{"time", "date", "zeit", "datum", "uhr", "heure", "horodat", "hora", "fecha", "tijd", "czas"} {
+		if strings.HasPrefix(name, word) {
+			return true
+		}
+	}
+	return name == "at" || name == "ts" || name == "ora"
+}
+
+// headingTimeUnit returns the time unit of a heading such as "time (min)", "Hour of day", "Minutes
+// since midnight" or "time (ms since start)". It returns the smallest unit that the heading names,
+// or 0 if it names none.
+func headingTimeUnit(heading string) time.Duration {
+	var unit time.Duration
+	for _, w := range splitWords(heading) {
+		if w.normalized == "m" {
+			w.normalized = "min"
+		}
+		if d, ok := parseTimeUnit(w.normalized); ok && (unit == 0 || d < unit) {
+			unit = d
+		}
+	}
+	return unit
+}
+
+// parseTimes parses the time of every row, and reports whether these are wall-clock times. It
+// accepts numbers (seconds or the heading's unit, Unix times, or a spreadsheet's days since 1900),
+// durations such as 30 min, hh:mm, and dates with a time in RFC 3339 or spreadsheet formats.
+func (s *sheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
+	if len(s.rows) == 0 {
+		return nil, false, errors.New("no rows in it; write a line for each time, as in 60,100 for 100 after a minute")
+	}
+	for _, r := range s.rows {
+		if r.cell(s.timeColumn) == "" {
+			return nil, false, fmt.Errorf("%s: there is no time in column %d", r.location(), s.timeColumn+1)
+		}
+	}
+	if !s.formats.isTime(s.rows[0].cell(s.timeColumn)) {
+		return s.parseNumericTimes()
+	}
+	// Whether 3/5 is in March or in May can only be decided from all rows together.
+	dayFirst, dayFirstRows, err := s.parseClockTimes(true)
+	if err == nil && !slices.ContainsFunc(dayFirst, func(i timestamp) bool { return i.isAmbiguous }) {
+		return dayFirst, true, nil
+	}
+	monthFirst, monthFirstRows, monthFirstErr := s.parseClockTimes(false)
+	switch {
+	case err != nil && (monthFirstErr == nil || monthFirstRows > dayFirstRows):
+		return monthFirst, true, monthFirstErr
+	case err != nil || monthFirstErr != nil || slices.Equal(dayFirst, monthFirst):
+		return dayFirst, true, err
+	}
+	lastRow := s.rows[len(s.rows)-1]
+	dayFirstScore, monthFirstScore := countOutOfOrder(dayFirst), countOutOfOrder(monthFirst)
+	if dayFirstScore == monthFirstScore {
+		if cell := lastRow.cell(s.timeColumn); !strings.Contains(cell, ":") {
+			return nil, true, fmt.Errorf("%s: %q may be a day and a month or a month and a day; write it as in 2026-03-31", lastRow.location(), cell)
+		}
+		// Rows with a time of day are minutes or hours apart, not months.
+		dayFirstScore, monthFirstScore = spanSeconds(dayFirst), spanSeconds(monthFirst)
+	}
+	if monthFirstScore < dayFirstScore {
+		return monthFirst, true, nil
+	}
+	return dayFirst, true, nil
+}
+
+// countOutOfOrder returns the number of backward or forward steps in time, whichever is smaller,
+// because a file may list the newest row first.
+func countOutOfOrder(times []timestamp) int {
+	backward, forward := 0, 0
+	for i := 1; i < len(times); i++ {
+		switch {
+		case times[i].at < times[i-1].at:
+			backward++
+		case times[i].at > times[i-1].at:
+			forward++
+		}
+	}
+	return min(backward, forward)
+}
+
+// spanSeconds returns the number of seconds between the earliest and the latest timestamp.
+func spanSeconds(times []timestamp) int {
+	byTime := func(a, b timestamp) int { return cmp.Compare(a.at, b.at) }
+	return int((slices.MaxFunc(times, byTime).at - slices.MinFunc(times, byTime).at) / time.Second)
+}
+
+// parseClockTimes parses times of day, with or without dates. For ambiguous dates, dayFirst selects
+// whether the day precedes the month. It also returns the number of rows parsed.
+func (s *sheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
+	times := make([]timestamp, len(s.rows))
+	for i, r := range s.rows {
+		var err error
+		if times[i], err = s.formats.parseTimestamp(r.cell(s.timeColumn), dayFirst); err != nil {
+			return nil, i, fmt.Errorf("%s: the time %q %w", r.location(), r.cell(s.timeColumn), err)
+		}
+	}
+	return times, len(times), nil
+}
+
+// parseNumericTimes parses times that are plain numbers or durations with a unit.
+func (s *sheet) parseNumericTimes() (times []timestamp, isWallClock bool, err error) {
+	decimal, err := detectDecimalSeparator([]column{s.column(s.timeColumn)}, s.otherColumns(s.timeColumn), s.separator)
+	if err != nil {
+		return nil, false, err
+	}
+	values, hasUnit := make([]float64, len(s.rows)), make([]bool, len(s.rows))
+	for i, r := range s.rows {
+		if values[i], hasUnit[i], err = parseElapsedTime(r.cell(s.timeColumn), decimal); err != nil {
+			return nil, false, fmt.Errorf("%s: %q %w", r.location(), r.cell(s.timeColumn), err)
+		}
+	}
+	unit, toWallClock := inferTimeUnit(values, s.headings[s.timeColumn])
+	first := 0.0
+	if toWallClock != nil {
+		first = values[0] // the full time since 1970 would exceed float64 precision
+	}
+	for i, value := range values {
+		seconds := (value - first) * unit
+		if hasUnit[i] {
+			seconds = value
+		}
+		if !(math.Abs(seconds) <= maxDuration.Seconds()) {
+			return nil, false, fmt.Errorf("%s: the time %s is more than a century away", s.rows[i].location(), s.rows[i].cell(s.timeColumn))
+		}
+		next := timestamp{at: time.Duration(math.Round(seconds * 1e9))}
+		if unit == day.Seconds() {
+			next.at = next.at.Round(time.Millisecond) // spreadsheets write the fraction of a day with ten digits
+		}
+		if toWallClock != nil {
+			next.wallClock = toWallClock(value)
+			next.hasDate = next.wallClock.Date != 0
+		}
+		times = append(times, next)
+	}
+	return times, toWallClock != nil, nil
+}
+
+// inferTimeUnit returns the unit, in seconds, of a numeric time column. If the numbers are
+// wall-clock times, it also returns a function that converts them.
+func inferTimeUnit(values []float64, heading string) (seconds float64, toWallClock func(float64) ClockTime) {
+	epochUnit := func(seconds float64) (float64, func(float64) ClockTime) {
+		return seconds, func(value float64) ClockTime { return clockTimeFromNumber(value, seconds) }
+	}
+	first := values[0]
+	switch {
+	case first >= 1e17: // Unix nanoseconds; each of these thresholds corresponds to 1973
+		return epochUnit(1e-9)
+	case first >= 1e14:
+		return epochUnit(1e-6)
+	case first >= 1e11:
+		return epochUnit(1e-3)
+	case first >= 1e8:
+		return epochUnit(1)
+	}
+	// A spreadsheet shows a date in a numeric cell as days since 1900, with the time as the
+	// fraction. This range covers the years 2000 to 2099, with steps of less than a day.
+	if first >= 36526 && first < 73051 && len(values) > 1 && math.Abs(values[1]-first) < 1 {
+		return epochUnit(day.Seconds())
+	}
+	seconds = 1
+	if unit := headingTimeUnit(heading); unit > 0 {
+		seconds = unit.Seconds()
+	} else if areDayFractions(values) {
+		seconds = day.Seconds()
+	}
+	if seconds == day.Seconds() && areDayFractions(values) || isTimeOfDayHeading(heading, seconds, slices.Max(values)) {
+		toWallClock = func(value float64) ClockTime {
+			return ClockTime{TimeOfDay: time.Duration(math.Round(value*seconds*1e3)) * time.Millisecond % day}
+		}
+	}
+	return seconds, toWallClock
+}
+
+// areDayFractions reports whether the values are fractions of a day, which is how a spreadsheet
+// shows 14:30 in a numeric cell. All must be whole minutes, and at least one must have more than
+// four decimal places.
+func areDayFractions(values []float64) bool {
+	hasLongFraction := false
+	for _, value := range values {
+		minutes := value * 1440
+		if value < 0 || value >= 1 || math.Abs(minutes-math.Round(minutes)) > 1e-3 {
+			return false
+		}
+		hasLongFraction = hasLongFraction || math.Abs(value*1e4-math.Round(value*1e4)) > 1e-3
+	}
+	return hasLongFraction
+}
+
+// isTimeOfDayHeading reports whether the numbers under a heading such as "Hour of day" or "Minutes
+// since midnight" are times of day. The singular "hour" means a time of day, while "hours" means
+// elapsed time.
+func isTimeOfDayHeading(heading string, seconds, highest float64) bool {
+	if highest*seconds > day.Seconds() {
+		return false
+	}
+	return slices.ContainsFunc(splitWords(heading), func(w word) bool {
+		switch w.normalized {
+		case "midnight", "mitternacht", "minuit", "medianoche", "mezzanotte", "middernacht", "polnocy", "utc", "gmt", "uhrzeit",
+			"hour", "stunde", "tagesstunde", "heure", "hora", "ora", "uur", "godzina":
+			return true
+		}
+		d, ok := parseTimeUnit(w.normalized)
+		return ok && d == day && seconds < day.Seconds()
+	})
+}

@@ -1,0 +1,84 @@
+package timeseries
+
+import (
+	"errors"
+	"math"
+	"time"
+)
+
+// A ClockTime is a wall-clock time whose date and time zone may be unknown.
+type ClockTime struct {
+	TimeOfDay time.Duration // time since local midnight
+	Date      time.Duration // start of the day as time since 1970; 0 if the date is unknown
+	HasZone   bool          // whether UTCOffset is known
+	UTCOffset time.Duration
+}
+
+// clockTimeFromNumber converts a number in the given unit to a ClockTime. Days are a spreadsheet's
+// days since 1900 and have no time zone. All other units are Unix time in UTC.
+func clockTimeFromNumber(number, unitSeconds float64) ClockTime {
+	const unixEpochDays = 25569 // days from 1900 to 1970, as spreadsheets count them
+	if unitSeconds == day.Seconds() {
+		return clockTimeFromUnix((number - unixEpochDays) * unitSeconds)
+	}
+	c := clockTimeFromUnix(number * unitSeconds)
+	c.HasZone = true
+	return c
+}
+
+// clockTimeFromUnix splits the seconds since 1970 into a date and a time of day, without a time
+// zone.
+func clockTimeFromUnix(unixSeconds float64) ClockTime {
+	date := math.Floor(unixSeconds / day.Seconds())
+	return ClockTime{
+		TimeOfDay: time.Duration((unixSeconds - date*day.Seconds()) * 1e9).Round(time.Millisecond),
+		Date:      time.Duration(date) * day,
+	}
+}
+
+// TimeOfDaySince returns how much later in the day c is than other, from 0 to 24 hours. It accounts
+// for the time zones if both are known.
+func (c ClockTime) TimeOfDaySince(other ClockTime) time.Duration {
+	diff := c.TimeOfDay - other.TimeOfDay
+	if c.HasZone && other.HasZone {
+		diff -= c.UTCOffset - other.UTCOffset
+	}
+	return (diff%day + day) % day
+}
+
+// ParseClockTime parses a time of day with an optional date and time zone, such as 14:30,
+// 2026-03-31 14:30 or 14:30+02:00.
+func ParseClockTime(text string) (ClockTime, error) {
+	f := newTimeFormats()
+	ts, err := f.parseTimestamp(text, true)
+	if err == nil && ts.wallClock.TimeOfDay > day {
+		err = errors.New("is on no clock; write it as in 14:30")
+	}
+	return ts.wallClock, err
+}
+
+// FormatTimeOfDay formats the time of day for display, as in 14:30, 12:30 UTC or 14:30+02:00.
+func (c ClockTime) FormatTimeOfDay() string {
+	text := time.Unix(0, int64(c.TimeOfDay)).UTC().Format("15:04")
+	if c.HasZone && c.UTCOffset == 0 {
+		return text + " UTC"
+	}
+	return text + c.formatZone()
+}
+
+// String formats the time so that ParseClockTime returns the same value.
+func (c ClockTime) String() string {
+	layout := "15:04:05.999"
+	if c.Date != 0 {
+		layout = "2006-01-02T" + layout
+	}
+	return time.Unix(0, int64(c.Date+c.TimeOfDay)).UTC().Format(layout) + c.formatZone()
+}
+
+// formatZone returns the UTC offset, such as +02:00, or "" if it is unknown.
+func (c ClockTime) formatZone() string {
+	if !c.HasZone {
+		return ""
+	}
+	return time.Unix(0, 0).In(time.FixedZone("", int(c.UTCOffset.Seconds()))).Format("Z07:00")
+}
