@@ -35,10 +35,10 @@ func TestHighRateDayUsesFlowModel(t *testing.T) {
 	}
 }
 
-func TestDefaultScenarioUsesBatchModel(t *testing.T) {
-	e, found := scenarios.ByName(scenarios.Default)
+func TestIntroductoryScenarioUsesBatchModel(t *testing.T) {
+	e, found := scenarios.ByName("leader-crash-acks-1")
 	if !found {
-		t.Fatal("no default scenario")
+		t.Fatal("the scenario is missing")
 	}
 	spec, problems := scenarios.Parse(e.Name, e.Source, nil)
 	if len(problems) > 0 {

@@ -11,9 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// Default is the name of the scenario that runs when the user names none.
-const Default = "leader-crash-acks-1"
-
 //go:embed seeds services verify capacity autoscaling operations tenants durability
 var embeddedFiles embed.FS
 

@@ -143,10 +143,11 @@ func normalizedSource(t *testing.T, name string, mayDiffer func(line string) boo
 	return kept.String()
 }
 
-func TestDefaultScenarioCanRun(t *testing.T) {
+func TestIntroductoryScenarioCanRun(t *testing.T) {
 	t.Parallel()
-	if e, ok := ByName(Default); !ok || e.Folder != "seeds" || len(mustParse(t, string(e.Source)).Unsupported) > 0 {
-		t.Errorf("the default scenario %s is not there or cannot run", Default)
+	const name = "leader-crash-acks-1"
+	if e, ok := ByName(name); !ok || e.Folder != "seeds" || len(mustParse(t, string(e.Source)).Unsupported) > 0 {
+		t.Errorf("the scenario %s is missing or cannot run", name)
 	}
 	if _, ok := ByName("no-such-scenario"); ok {
 		t.Error("a scenario is found that is not there")

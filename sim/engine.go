@@ -1,9 +1,6 @@
 package sim
 
-import (
-	"fmt"
-	"time"
-)
+import "fmt"
 
 // Kind identifies the type of an event. The model that schedules events defines and handles the
 // kinds; the engine only stores and hashes them.
@@ -54,12 +51,6 @@ func (e *Engine) Schedule(at Time, kind Kind, entity Entity, arg int64) {
 		e.panicInvalidTime(at, kind, entity)
 	}
 	e.queue.push(e.now, at, payload{arg: arg, entity: entity, kind: kind})
-}
-
-// After schedules an event at Now plus d. It panics if d is negative or if the resulting time
-// overflows.
-func (e *Engine) After(d time.Duration, kind Kind, entity Entity, arg int64) {
-	e.Schedule(e.now.Add(d), kind, entity, arg)
 }
 
 func (e *Engine) panicInvalidTime(at Time, kind Kind, entity Entity) {

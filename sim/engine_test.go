@@ -56,7 +56,7 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 			case p < pushProbability:
 				d := tick * time.Duration(r.IntN(spread))
 				x := Event{At: ref.now.Add(d), Kind: Kind(r.Uint32()), Entity: Entity(r.Uint32()), Arg: int64(r.Uint64())}
-				e.After(d, x.Kind, x.Entity, x.Arg)
+				e.Schedule(e.Now().Add(d), x.Kind, x.Entity, x.Arg)
 				ref.schedule(x)
 			default:
 				got, ok := e.Next()
@@ -104,7 +104,7 @@ func TestEqualTimesFireInOrderOfScheduling(t *testing.T) {
 func fireAndReschedule(e *Engine, n int) {
 	for range n {
 		x, _ := e.Next()
-		e.After(time.Duration(uint64(x.Arg)>>50), x.Kind+1, x.Entity, x.Arg*6364136223846793005+1442695040888963407)
+		e.Schedule(e.Now().Add(time.Duration(uint64(x.Arg)>>50)), x.Kind+1, x.Entity, x.Arg*6364136223846793005+1442695040888963407)
 	}
 }
 
@@ -187,9 +187,9 @@ func TestSchedulingAtInvalidTimePanics(t *testing.T) {
 	}{
 		{"past", func() { engineAt(10).Schedule(9, 7, 3, 0) }, "sim: event of kind 7 for entity 3 scheduled in the past: at 9ns (9 ns), and it is 10ns (10 ns)"},
 		{"negative", func() { engineAt(0).Schedule(-1, 7, 3, 0) }, "in the past: at -1ns"},
-		{"negative delay", func() { engineAt(10).After(-1, 7, 3, 0) }, "in the past: at 9ns"},
+		{"negative delay", func() { engineAt(10).Schedule(Time(10).Add(-1), 7, 3, 0) }, "in the past: at 9ns"},
 		{"never", func() { engineAt(10).Schedule(Never, 7, 3, 0) }, "sim: event of kind 7 for entity 3 scheduled at Never"},
-		{"beyond the end", func() { engineAt(10).After(1<<63-1, 7, 3, 0) }, "scheduled at Never"},
+		{"beyond the end", func() { engineAt(10).Schedule(Time(10).Add(1<<63-1), 7, 3, 0) }, "scheduled at Never"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			defer func() {

@@ -17,8 +17,8 @@ func (s *clusterFixture) checkNodes() {
 	var ids []int
 	for _, n := range s.cluster.Nodes() {
 		ids = append(ids, n.ID())
-		if n.IsBroker() != (n.ID() < firstControllerID) || n.IsController() == n.IsBroker() || !n.IsRunning() {
-			s.Errorf("%s: broker %v, controller %v, running %v", n, n.IsBroker(), n.IsController(), n.IsRunning())
+		if n.IsBroker() != (n.ID() < firstControllerID) || n.config.isController == n.IsBroker() || !n.IsRunning() {
+			s.Errorf("%s: broker %v, controller %v, running %v", n, n.IsBroker(), n.config.isController, n.IsRunning())
 		}
 	}
 	if !slices.Equal(ids, []int{1, 2, 3, 101}) {

@@ -159,9 +159,6 @@ func (c *Cluster) Nodes() []*Node { return append([]*Node(nil), c.nodes...) }
 // connections instead of one that refuses them (kafka.md J.10).
 func (c *Cluster) IsProxied() bool { return c.proxied }
 
-// BrokerJVMOptions returns the brokers' JVM options, for recording in a result's provenance.
-func (c *Cluster) BrokerJVMOptions() []string { return c.jvmOptions(true) }
-
 // jvmOptions returns the JVM options of a node. They select Kafka's default garbage collector
 // settings (kafka-run-class.sh), log GC pauses and keep the heap small enough to leave room for the
 // other nodes. On a small machine only the C1 compiler is used, because C2 would occupy the cores

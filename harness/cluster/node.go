@@ -42,9 +42,6 @@ func (n *Node) ID() int { return n.config.id }
 // IsBroker reports whether the node is a broker.
 func (n *Node) IsBroker() bool { return n.config.isBroker }
 
-// IsController reports whether the node is a voter in the controller quorum.
-func (n *Node) IsController() bool { return n.config.isController }
-
 // Address returns the address at which clients on the host reach the broker.
 func (n *Node) Address() string {
 	return net.JoinHostPort("127.0.0.1", strconv.Itoa(n.config.hostPort))
@@ -57,14 +54,6 @@ func (n *Node) SecuredAddress() string {
 
 // String returns the node's name as written in scenarios, such as "broker 1".
 func (n *Node) String() string { return strings.Replace(n.config.name(), "-", " ", 1) }
-
-// IsRunning reports whether the Kafka process exists. A paused process counts as running.
-func (n *Node) IsRunning() bool {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-	defer cancel()
-	state, err := n.containerState(ctx)
-	return err == nil && state.Running
-}
 
 // Start starts the Kafka process with its existing data and address, and returns the start time. It
 // does not wait for Kafka to become ready.

@@ -81,8 +81,8 @@ func TestRealCombinedMode(t *testing.T) {
 	c := startTestCluster(t, `{brokers: 1, controllers: 0, features: {eligible_leader_replicas: false}}`, realKafkaOptions(t))
 	s := &clusterFixture{T: t, cluster: c}
 	n := s.node(1)
-	if !n.IsBroker() || !n.IsController() || len(c.Nodes()) != 1 {
-		t.Errorf("%s: broker %v, controller %v, of %d nodes", n, n.IsBroker(), n.IsController(), len(c.Nodes()))
+	if !n.IsBroker() || !n.config.isController || len(c.Nodes()) != 1 {
+		t.Errorf("%s: broker %v, controller %v, of %d nodes", n, n.IsBroker(), n.config.isController, len(c.Nodes()))
 	}
 	s.checkELRFeatureLevel(0)
 }

@@ -245,9 +245,8 @@ func TestScenarioIsValidForArbitraryNames(t *testing.T) {
 			c.Brokers[b].Settings = []Setting{{Name: "num.io.threads", Value: word()}, {Name: "x" + sanitizeLine(word()), Value: word()}}
 		}
 		c.Topics[0].Settings = []Setting{{Name: "retention.ms", Value: word()}, {Name: "y", Value: word()}}
-		for g := range 3 {
+		for range 3 {
 			c.Groups = append(c.Groups, Group{Name: word(), Assignor: word(), State: word(), Members: make([]Member, s.IntN(2)), Topics: []string{"events"}})
-			_ = g
 		}
 		if _, err := c.Scenario(); err != nil {
 			t.Fatalf("case %d: %v\n%s", i, err, fmt.Sprintf("%+v", c))

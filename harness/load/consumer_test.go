@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"fmt"
+	"io"
 	"path/filepath"
 	"testing"
 	"time"
@@ -32,7 +33,7 @@ func produceRecords(t *testing.T, c *kfake.Cluster, n int) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	for i := range n {
-		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeValue(journal.RecordID{Instance: 9, Sequence: uint64(i)}, int64(i), 100)}, func(_ *kgo.Record, err error) {
+		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeValue(journal.RecordID{Instance: 9, Sequence: uint64(i)}, int64(i), 100, 1)}, func(_ *kgo.Record, err error) {
 			if err != nil {
 				t.Error(err)
 			}
@@ -292,7 +293,7 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 func polledRecords(n int) []polledRecord {
 	all := make([]polledRecord, n)
 	for i := range all {
-		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeValue(journal.RecordID{Sequence: uint64(i)}, 0, 0)}
+		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeValue(journal.RecordID{Sequence: uint64(i)}, 0, 0, 1)}
 	}
 	return all
 }
@@ -350,7 +351,7 @@ func TestRunRejectsInvalidPlans(t *testing.T) {
 		{Spec: java, Role: journal.RoleProducer, Seeds: []string{"x"}},
 		{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seeds: []string{"x"}, Journal: filepath.Join(t.TempDir(), "no", "such", "folder")},
 	} {
-		if err := Run(t.Context(), p, nil); err == nil {
+		if err := run(t.Context(), p, nil, io.Discard, func(string) {}); err == nil {
 			t.Errorf("plan %+v was carried out", fmt.Sprint(p))
 		}
 	}

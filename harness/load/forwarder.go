@@ -81,7 +81,7 @@ func (c *forwarder) forward(source polledRecord) {
 	c.journal.Append(journal.Entry{
 		Kind: journal.Sent, At: at, ID: id, Topic: source.topicIndex, Partition: source.record.Partition, Offset: source.record.Offset, ScheduledAt: at,
 	})
-	forwarded := &kgo.Record{Topic: c.topicName(), Key: source.record.Key, Value: encodeValueWithNoise(id, at, len(source.record.Value), c.noiseFraction), Partition: -1}
+	forwarded := &kgo.Record{Topic: c.topicName(), Key: source.record.Key, Value: EncodeValue(id, at, len(source.record.Value), c.noiseFraction), Partition: -1}
 	c.client.Produce(context.Background(), forwarded, func(r *kgo.Record, err error) { c.recordSendResult(id, at, r, err) })
 }
 

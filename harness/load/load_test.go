@@ -95,7 +95,7 @@ func startInProcess(t *testing.T, p Plan) *inProcessClient {
 	t.Helper()
 	in, out := io.Pipe()
 	r := &inProcessClient{t: t, plan: p, commands: out, done: make(chan error, 1)}
-	go func() { r.done <- Run(context.Background(), p, in) }()
+	go func() { r.done <- run(context.Background(), p, in, io.Discard, func(string) {}) }()
 	t.Cleanup(func() { _ = out.Close() })
 	return r
 }

@@ -159,7 +159,7 @@ func (in *producerInstance) generate(startedAt int64, quit <-chan struct{}) {
 			continue
 		}
 		id := journal.RecordID{Producer: uint16(in.plan.Index), Instance: uint16(in.index), Sequence: o.sequence}
-		value := encodeValueWithNoise(id, due, valueSize(o.size, len(o.key)), in.noiseFraction)
+		value := EncodeValue(id, due, valueSize(o.size, len(o.key)), in.noiseFraction)
 		if !in.waitUntilDue(due, quit) || in.isShuttingDown() || in.journal.Err() != nil {
 			in.skipOverdueRecords(o)
 			return

@@ -82,7 +82,7 @@ func TestEncodedRecordSizeMatchesScenario(t *testing.T) {
 			if key != "" {
 				record.Key = []byte(key)
 			}
-			record.Value = EncodeValue(journal.RecordID{Sequence: 3}, 5, valueSize(size, len(key)))
+			record.Value = EncodeValue(journal.RecordID{Sequence: 3}, 5, valueSize(size, len(key)), 1)
 			record.Length = int32(size)
 			if got := len(record.AppendTo(nil)); got > size || got < size-2 {
 				t.Errorf("a record of %d bytes with the key %q takes %d", size, key, got)

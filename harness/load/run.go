@@ -48,13 +48,6 @@ type runner struct {
 	meter             usageMeter
 }
 
-// Run executes a client plan until it receives a leave command, and returns after a graceful
-// shutdown. If ctx is done or commands reaches EOF first, it returns without a graceful shutdown.
-// If commands is nil, only ctx stops it.
-func Run(ctx context.Context, p Plan, commands io.Reader) error {
-	return run(ctx, p, commands, io.Discard, func(string) {})
-}
-
 // Main is the entry point of a client process. It runs the plan stored in file, prints status lines
 // to out and writes non-fatal errors to stderr.
 func Main(ctx context.Context, file string, commands io.Reader, out, stderr io.Writer) error {
@@ -70,6 +63,9 @@ func Main(ctx context.Context, file string, commands io.Reader, out, stderr io.W
 // small heap and shares two cores with the cluster.
 const clientGCPercent = 400
 
+// run executes a client plan until it receives a leave command, and returns after a graceful
+// shutdown. If ctx is done or commands reaches EOF first, it returns without a graceful shutdown.
+// If commands is nil, only ctx stops it.
 func run(ctx context.Context, p Plan, commands io.Reader, stderr io.Writer, reportStatus func(status string)) error {
 	if err := p.validate(); err != nil {
 		return err

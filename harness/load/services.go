@@ -105,7 +105,7 @@ func (w *publisher) publish(from service.Origin) bool {
 	if w.keys != nil {
 		record.Key = strconv.AppendInt(nil, int64(w.keys.Next(&w.random)), 10)
 	}
-	record.Value = encodeValueWithNoise(id, at, valueSize(int(w.sizes[from.Caller+1].Next(&w.random)), len(record.Key)), w.noiseFraction)
+	record.Value = EncodeValue(id, at, valueSize(int(w.sizes[from.Caller+1].Next(&w.random)), len(record.Key)), w.noiseFraction)
 	if from.Caller >= 0 {
 		w.journal.Append(journal.Entry{Kind: journal.PublishedForRequest, At: at, ID: id, ScheduledAt: from.StartUnixNano, Count: int32(from.Caller)})
 	}

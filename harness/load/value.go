@@ -15,15 +15,10 @@ const valueMagic = 0x6b73696d
 // minimum size of a value.
 const valueHeaderSize = 24
 
-// EncodeValue returns a record value of at least 24 bytes. It holds the record's ID and its
-// scheduled time in Unix nanoseconds, padded to size with incompressible random bytes.
-func EncodeValue(id journal.RecordID, scheduledAt int64, size int) []byte {
-	return encodeValueWithNoise(id, scheduledAt, size, 1)
-}
-
-// encodeValueWithNoise is like EncodeValue, but only the fraction noise of the value is random and
-// the rest is zeros.
-func encodeValueWithNoise(id journal.RecordID, scheduledAt int64, size int, noise float64) []byte {
+// EncodeValue returns a record value of the given size, but at least 24 bytes. It holds the
+// record's ID and its scheduled time in Unix nanoseconds. The fraction noise of the value is
+// incompressible random bytes, and the rest is zeros.
+func EncodeValue(id journal.RecordID, scheduledAt int64, size int, noise float64) []byte {
 	value := make([]byte, max(valueHeaderSize, size))
 	order := binary.BigEndian
 	order.PutUint32(value, valueMagic)

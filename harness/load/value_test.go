@@ -16,7 +16,7 @@ func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 	t.Parallel()
 	want := journal.RecordID{Producer: 65535, Instance: 7, Sequence: math.MaxUint64}
 	for _, size := range []int{0, 23, 24, 25, 31, 32, 1000} {
-		value := EncodeValue(want, -5, size)
+		value := EncodeValue(want, -5, size, 1)
 		id, intended, err := DecodeValue(value)
 		if err != nil || id != want || intended != -5 || len(value) != max(24, size) {
 			t.Errorf("a value of %d bytes for %d: %+v of %d, error %v", len(value), size, id, intended, err)
@@ -29,7 +29,7 @@ func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 			t.Error("somebody else's value was read")
 		}
 	}
-	if a, b := EncodeValue(journal.RecordID{Sequence: 1}, 0, 100), EncodeValue(journal.RecordID{Sequence: 2}, 0, 100); bytes.Equal(a[24:], b[24:]) {
+	if a, b := EncodeValue(journal.RecordID{Sequence: 1}, 0, 100, 1), EncodeValue(journal.RecordID{Sequence: 2}, 0, 100, 1); bytes.Equal(a[24:], b[24:]) {
 		t.Error("two records have the same noise")
 	}
 }
@@ -68,7 +68,7 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 					r := kmsg.NewRecord()
 					r.OffsetDelta, r.TimestampDelta64, r.Length = int32(i), int64(i), int32(size)
 					id := journal.RecordID{Producer: 1, Instance: 2, Sequence: uint64(1000 + i)}
-					r.Value = encodeValueWithNoise(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueSize(size, 0), noiseFractionFor(&spec.Producers[0]))
+					r.Value = EncodeValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueSize(size, 0), noiseFractionFor(&spec.Producers[0]))
 					batch = r.AppendTo(batch)
 				}
 				ratio := 1.0

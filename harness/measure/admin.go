@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -210,7 +211,7 @@ func (a *admin) alterTopicConfig(ctx context.Context, topic int, values []scenar
 
 // responseError converts a response's error code and optional broker message into an error.
 func responseError(code int16, message *string) error {
-	err := errorForCode(code)
+	err := kerr.ErrorForCode(code)
 	if err != nil && message != nil && strings.TrimSpace(*message) != "" {
 		return fmt.Errorf("%w: %s", err, *message)
 	}

@@ -67,7 +67,7 @@ func TestAutoscalerStartsAndStopsProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer a.close()
-	value := load.EncodeValue(journal.RecordID{}, 0, 100)
+	value := load.EncodeValue(journal.RecordID{}, 0, 100, 1)
 	if err := a.client.ProduceSync(t.Context(), &kgo.Record{Topic: "events", Value: value}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}

@@ -47,9 +47,6 @@ type warmupResult struct {
 	P95      []time.Duration // 95th percentile of the produce latency in each window
 }
 
-// errorForCode returns the error for a Kafka error code, or nil for code 0.
-func errorForCode(code int16) error { return kerr.ErrorForCode(code) }
-
 // newWarmupConsumer returns a consumer of the warm-up topic. It joins a group if the cluster can
 // host groups.
 func (a *admin) newWarmupConsumer(seeds []string) (*kgo.Client, error) {

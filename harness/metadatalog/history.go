@@ -170,35 +170,6 @@ type BrokerState struct {
 	InControlledShutdown bool
 }
 
-// BrokerAt returns a broker's state at the given time, including changes made at exactly that time.
-// It returns false if the broker was not registered.
-func (h *History) BrokerAt(at time.Time, id int32) (BrokerState, bool) {
-	var state BrokerState
-	known := false
-	for i := range h.Changes {
-		c := &h.Changes[i]
-		if c.At.After(at) {
-			break
-		}
-		if c.Broker != id {
-			continue
-		}
-		switch c.Kind { //nolint:exhaustive // the others tell nothing of a broker
-		case BrokerRegistered:
-			state, known = BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}, true
-		case BrokerUnregistered:
-			known = false
-		case BrokerFenced:
-			state.Fenced = true
-		case BrokerUnfenced:
-			state.Fenced = false
-		case BrokerStopping:
-			state.InControlledShutdown = true
-		}
-	}
-	return state, known
-}
-
 // ActiveControllerAt returns the ID of the active controller at the given time, or false before the
 // first election. A controller that has died is still returned until its successor is elected.
 func (h *History) ActiveControllerAt(at time.Time) (int32, bool) {

@@ -147,7 +147,7 @@ func newHoldModel(tb testing.TB) *holdModel {
 	tb.Helper()
 	h := &holdModel{gaps: rng.New(1, "bench", "gaps")}
 	for range runWorldUntil(tb, steadyScenario, time.Second).engine.Len() {
-		h.engine.After(h.gaps.ExpDuration(time.Millisecond), 1, 0, 0)
+		h.engine.Schedule(h.engine.Now().Add(h.gaps.ExpDuration(time.Millisecond)), 1, 0, 0)
 	}
 	return h
 }

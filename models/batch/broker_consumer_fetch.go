@@ -310,7 +310,7 @@ func (s *servers) readBatches(now sim.Time, rep *replica, batches []logEntry) si
 
 // dropDelayedConsumerFetches frees the delayed consumer fetches of a dead broker and resets its
 // quota usage.
-func (s *servers) dropDelayedConsumerFetches(_ sim.Time, b nodeID) {
+func (s *servers) dropDelayedConsumerFetches(b nodeID) {
 	s.cluster.quotas.registry.ResetBroker(int(b))
 	for i := range s.cluster.consumers.members {
 		if src := &s.cluster.consumers.members[i].fetchSources[b]; src.parkedFetch != noMessage {

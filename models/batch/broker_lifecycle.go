@@ -398,7 +398,7 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 		rep.role = roleNone
 		rep.alterQueued = false
 	}
-	s.dropDelayedConsumerFetches(now, b)
+	s.dropDelayedConsumerFetches(b)
 	for i := range s.net.connections.all {
 		if c := &s.net.connections.all[i]; c.broker == b {
 			s.net.dropQueuedRequests(now, c)

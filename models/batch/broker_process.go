@@ -308,7 +308,7 @@ func (s *servers) restartBroker(now sim.Time, b nodeID) {
 // either kernel write-back or an explicit flush.
 func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 	durableUpTo := s.net.machines.loseMachine(int(b), now)
-	s.cluster.lostData[b], s.cluster.anyBrokerLostData = true, true
+	s.cluster.lostData[b] = true
 	for _, r := range s.cluster.brokerReplicas[b] {
 		rep := &s.cluster.replicas[r]
 		n, first := len(rep.log.entries), now

@@ -262,7 +262,7 @@ func (c *cluster) trackBrokerFailure(now sim.Time, b nodeID) {
 
 // trackBrokerRecovery cancels the failover clock of each partition that broker b still leads after
 // recovering.
-func (c *cluster) trackBrokerRecovery(_ sim.Time, b nodeID) {
+func (c *cluster) trackBrokerRecovery(b nodeID) {
 	for _, r := range c.brokerReplicas[b] {
 		rep := &c.replicas[r]
 		if c.controlPlane.image[rep.partition].Leader == rep.index {
@@ -323,7 +323,7 @@ func (v *partitionMetrics) addHealthTime(d time.Duration) {
 
 // trackRebalancePause updates a group's longest pause with the time for which a partition had no
 // consumer.
-func (c *cluster) trackRebalancePause(group int, _ groupPartitionID, since, now sim.Time) {
+func (c *cluster) trackRebalancePause(group int, since, now sim.Time) {
 	if since < sim.Time(prologueDuration) {
 		return
 	}

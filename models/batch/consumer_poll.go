@@ -113,7 +113,7 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 	o.fetchOffset = p.to
 	g := &cl.cluster.consumers.groups[m.group]
 	if since := g.stoppedAt[o.flatPartition]; since != sim.Never {
-		cl.cluster.trackRebalancePause(m.group, o.flatPartition, since, now)
+		cl.cluster.trackRebalancePause(m.group, since, now)
 		g.stoppedAt[o.flatPartition] = sim.Never
 	}
 }

@@ -215,7 +215,7 @@ func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 	inj.net.resumeProcess(now, b)
 	inj.recordProcessEvent(now, b, eventlog.Resumed)
 	inj.servers.onVoterUp(now, b)
-	inj.cluster.trackBrokerRecovery(now, b)
+	inj.cluster.trackBrokerRecovery(b)
 	inj.cluster.updateBrokerAvailability(now, b)
 	if inj.net.brokers[b].metadataStalled {
 		at := now
@@ -313,7 +313,7 @@ func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 func (inj *injector) wipeDisk(b nodeID) {
 	br := &inj.net.brokers[b]
 	br.diskWiped, br.shutdownFile = true, cleanShutdownFile{}
-	inj.cluster.lostData[b], inj.cluster.anyBrokerLostData = true, true
+	inj.cluster.lostData[b] = true
 	for _, r := range inj.cluster.brokerReplicas[b] {
 		rep := &inj.cluster.replicas[r]
 		if rep.log.end > 0 { // even an empty log loses its offsets, which restart at 0
@@ -369,7 +369,7 @@ func (inj *injector) reconnectMetadata(now sim.Time, b nodeID) {
 	if !br.metadataStalled || inj.cluster.controlPlane.active < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.active) || inj.net.processes[b].paused || !inj.net.processes[b].up {
 		return
 	}
-	inj.cluster.trackBrokerRecovery(now, b)
+	inj.cluster.trackBrokerRecovery(b)
 	at := br.metadataStalledAt.Add(inj.topology.cluster.Config.QuorumFetchTimeout)
 	inj.scheduleMetadataCatchUp(inj.net.reconnectTime(int32(b), b, at, now, 0), b)
 }

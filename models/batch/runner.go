@@ -126,7 +126,7 @@ func (w *world) closeRebalancePauses(now sim.Time) {
 		g := &w.cluster.consumers.groups[i]
 		for flat, since := range g.stoppedAt {
 			if since != sim.Never && w.cluster.processedOffset(g, int32(flat)) < w.eventualHighWatermark(w.topology.groups[i].partitions[flat].partition) {
-				w.cluster.trackRebalancePause(i, groupPartitionID(flat), since, now)
+				w.cluster.trackRebalancePause(i, since, now)
 			}
 		}
 	}

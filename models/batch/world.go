@@ -140,7 +140,6 @@ type cluster struct {
 	metrics            runMetrics
 	hadUncleanElection []bool // indexed by partition
 	lostData           []bool // per broker: it has lost its disk or its unflushed writes
-	anyBrokerLostData  bool
 	quotas             clientQuotas
 }
 

@@ -159,8 +159,6 @@ func (d *simulation) undeletedReplicas(at sim.Time, sizes []float64) []float64 {
 // isWritable reports whether a partition has enough replicas for at least one of its producers,
 // given the crashes in diskFull.
 func (d *simulation) isWritable(p int32, diskFull []brokerFault, at sim.Time) bool {
-	topic, _ := d.cluster.topicOf(p)
 	left := len(slices.DeleteFunc(slices.Clone(d.cluster.replicas[p]), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
-	return left >= d.spec.Topics[topic].EffectiveMinISR() ||
-		left > 0 && slices.ContainsFunc(d.byTopic[topic], func(i int) bool { return d.streams[i].config.Acks != scenario.AcksAll })
+	return d.acceptsWrites(p, left)
 }

@@ -28,7 +28,6 @@ type Link struct {
 	largeDoneAt     [maxLargeMessages]sim.Time // ring buffer of the finish times of recent large messages
 	nextLargeSlot   uint8                      // next index to write in largeDoneAt
 	busyTime        time.Duration
-	bytes           unit.Bytes
 }
 
 // NewLink returns an idle link with full credit. It sustains the base rate, and a full bucket
@@ -95,20 +94,13 @@ func (l *Link) spendCredit(now sim.Time, b unit.Bytes) time.Duration {
 	l.bucket.Advance(took, float64(b))
 	span := ceilNanos(took)
 	l.busyTime += span
-	l.bytes += b
 	return span
 }
-
-// TotalBytes returns the number of bytes that have been given to the link.
-func (l *Link) TotalBytes() unit.Bytes { return l.bytes }
 
 // BusyTime returns the total time that the link has been transmitting up to now.
 func (l *Link) BusyTime(now sim.Time) time.Duration {
 	return l.busyTime - max(0, l.idleAt.Sub(now))
 }
-
-// Backlog returns how long the link needs to send what is queued at now.
-func (l *Link) Backlog(now sim.Time) time.Duration { return max(0, l.idleAt.Sub(now)) }
 
 // DropQueued discards everything that is queued at now, as happens when the machine fails.
 func (l *Link) DropQueued(now sim.Time) {

@@ -88,9 +88,6 @@ func (p *Pool) BusyTime(now sim.Time) time.Duration {
 	return busy
 }
 
-// Backlog returns the assigned work that is unfinished at now, summed over all servers.
-func (p *Pool) Backlog(now sim.Time) time.Duration { return p.assignedTime - p.BusyTime(now) }
-
 // DropQueued discards all running and queued work at now, as happens when the machine fails.
 func (p *Pool) DropQueued(now sim.Time) {
 	p.assignedTime = p.BusyTime(now)

@@ -72,7 +72,7 @@ func (q queueModel) run() queueStats {
 			}
 			wait, sojourn, waited, lost, begun = 0, 0, 0, 0, now
 		}
-		engine.After(arrivals.ExpDuration(gap), 1, 0, 0)
+		engine.Schedule(engine.Now().Add(arrivals.ExpDuration(gap)), 1, 0, 0)
 	}
 	return s
 }
@@ -169,7 +169,7 @@ func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
 			t.Errorf("busy until %d = %d, want %d", c.at, got, c.want)
 		}
 	}
-	if got := pool.Backlog(15); got != 20 {
+	if got := pool.assignedTime - pool.BusyTime(15); got != 20 {
 		t.Errorf("backlog at 15 = %d, want 20", got)
 	}
 	pool.DropQueued(15)

@@ -29,9 +29,6 @@ func NewTokenBucket(base, peak, capacity float64) TokenBucket {
 	return TokenBucket{Base: base, Peak: peak, Capacity: capacity, credit: capacity}
 }
 
-// Credit returns the burst credit currently in the bucket.
-func (b *TokenBucket) Credit() float64 { return b.credit }
-
 // BurstSeconds returns how many seconds the current credit lasts at the Peak rate.
 func (b *TokenBucket) BurstSeconds() float64 {
 	if b.Peak <= b.Base {

@@ -130,7 +130,7 @@ func mergedDistribution(runs []baselineRun, name string) *stats.Sketch {
 	for i := range runs {
 		at := slices.IndexFunc(runs[i].result.Observations, func(o result.Observation) bool { return o.Name == name })
 		if at < 0 {
-			panic(fmt.Sprintf("price: a run without %s", name))
+			panic(fmt.Sprintf("impact: a run without %s", name))
 		}
 		all.Merge(runs[i].result.Observations[at].Distribution)
 	}

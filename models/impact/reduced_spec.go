@@ -280,7 +280,7 @@ func cacheKey(spec *scenario.Spec) string {
 	stripped.Clusters = []scenario.Cluster{cluster}
 	text, err := json.Marshal([]any{&stripped, machine})
 	if err != nil {
-		panic(fmt.Sprintf("price: a slice without a canonical form: %v", err))
+		panic(fmt.Sprintf("impact: a slice without a canonical form: %v", err))
 	}
 	return string(text)
 }

@@ -171,12 +171,12 @@ func (c PlacementClass) HasUnaffectedReplica() bool { return strings.Contains(st
 // incident is malformed.
 func (s *Sampler) checkSupported(incident *Incident) error {
 	if incident.Topic < 0 || incident.Topic >= len(s.spec.Topics) || len(incident.Faults) == 0 || incident.Brokers < 0 {
-		panic(fmt.Sprintf("price: no incident: topic %d, %d faults, %d brokers", incident.Topic, len(incident.Faults), incident.Brokers))
+		panic(fmt.Sprintf("impact: no incident: topic %d, %d faults, %d brokers", incident.Topic, len(incident.Faults), incident.Brokers))
 	}
 	replicationFactor := s.spec.Topics[incident.Topic].ReplicationFactor
 	for _, c := range incident.Classes {
 		if len(c) != replicationFactor || int(slices.Max([]byte(c))) > incident.Brokers {
-			panic(fmt.Sprintf("price: class %q of a topic with %d replicas, of which an incident hits %d brokers", c, replicationFactor, incident.Brokers))
+			panic(fmt.Sprintf("impact: class %q of a topic with %d replicas, of which an incident hits %d brokers", c, replicationFactor, incident.Brokers))
 		}
 	}
 	for i := range incident.Faults {

@@ -29,7 +29,7 @@ func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func
 		return exactEstimate(0)
 	}
 	if runs < 1 {
-		panic(fmt.Sprintf("chain: an estimate from %d runs", runs))
+		panic(fmt.Sprintf("markov: an estimate from %d runs", runs))
 	}
 	initialRate := c.nextOutageRate()
 	var weights, lengths []float64
@@ -154,7 +154,7 @@ func (o *Outage) drawRepairYears(stream *rng.Stream) float64 {
 	}
 	d := o.DrawDuration(stream)
 	if d < 0 {
-		panic(fmt.Sprintf("chain: an outage that lasts %v", d))
+		panic(fmt.Sprintf("markov: an outage that lasts %v", d))
 	}
 	return float64(d) / float64(Year)
 }
@@ -163,7 +163,7 @@ func (o *Outage) drawRepairYears(stream *rng.Stream) float64 {
 func (c *cycle) nextRepair() int {
 	first := 0
 	for i := range c.repairs {
-		if !c.set.SerialRepair && c.repairs[i].remainingYears < c.repairs[first].remainingYears {
+		if c.repairs[i].remainingYears < c.repairs[first].remainingYears {
 			first = i
 		}
 	}
@@ -174,8 +174,6 @@ func (c *cycle) nextRepair() int {
 func (c *cycle) advance(years float64) {
 	c.elapsedYears += years
 	for i := range c.repairs {
-		if i == 0 || !c.set.SerialRepair {
-			c.repairs[i].remainingYears = max(c.repairs[i].remainingYears-years, 0)
-		}
+		c.repairs[i].remainingYears = max(c.repairs[i].remainingYears-years, 0)
 	}
 }

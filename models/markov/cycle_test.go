@@ -38,11 +38,8 @@ func referenceSets() []referenceSet {
 	return []referenceSet{
 		// The mean times, in hours, are those of TestMeanTimeToLossMatchesPublishedValues.
 		{"two copies, 10,000 h", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, rare)}, 8760 / 5.0015e7},
-		{"three copies, 1,000 h, serial", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage()), SerialRepair: true}, 8760 / 1.673351667e8},
 		{"three copies, 1,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage())}, 8760 / 3.345018333e8},
-		{"three copies, 10,000 h, serial", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, rare), SerialRepair: true}, 8760 / 1.667333517e11},
 		{"three copies, 10,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, rare)}, 8760 / 3.334500183e11},
-		exact("three copies, 3 h, serial", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, frequent), SerialRepair: true}),
 		exact("three copies, 3 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, frequent)}),
 		exact("two copies in one rack", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack)}),
 		exact("a rack, and what takes all", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack, zone)}),

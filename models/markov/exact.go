@@ -7,8 +7,8 @@ import "slices"
 // ways, have 722 states.
 const maxExactStates = 1000
 
-// An outageState lists the indexes of a set's active outages. They are in starting order if repairs
-// are serial, and ascending otherwise. All states in which the set is lost are merged into one.
+// An outageState lists the indexes of a set's active outages in ascending order. All states in
+// which the set is lost are merged into one.
 type outageState struct {
 	active string
 	lost   bool
@@ -21,8 +21,8 @@ func (s ReplicaSet) exactLossRate() (rate float64, ok bool) {
 		return 0, false
 	}
 	replicaMasks := s.replicaMasks()
-	transitions := func(state outageState) []Transition[outageState] { return s.transitions(state, replicaMasks) }
-	rates, states, complete := BuildChain(outageState{}, transitions, maxExactStates)
+	transitions := func(state outageState) []stateTransition[outageState] { return s.transitions(state, replicaMasks) }
+	rates, states, complete := buildChain(outageState{}, transitions, maxExactStates)
 	if !complete {
 		return 0, false
 	}
@@ -30,25 +30,25 @@ func (s ReplicaSet) exactLossRate() (rate float64, ok bool) {
 	if lostIndex < 0 {
 		return 0, true // no combination of outages takes down all replicas
 	}
-	return 1 / rates.MeanFirstPassageTime(0, lostIndex), true
+	return 1 / rates.meanFirstPassageTime(0, lostIndex), true
 }
 
 // transitions returns the transitions out of a state, for a set whose repair times are all
 // exponential.
-func (s ReplicaSet) transitions(state outageState, replicaMasks []uint64) []Transition[outageState] {
+func (s ReplicaSet) transitions(state outageState, replicaMasks []uint64) []stateTransition[outageState] {
 	if state.lost {
 		return nil
 	}
 	active := []byte(state.active)
-	var transitions []Transition[outageState]
+	var transitions []stateTransition[outageState]
 	for i, o := range s.Outages {
 		at := slices.Index(active, byte(i))
 		switch {
 		case at < 0 && o.Rate > 0:
-			transitions = append(transitions, Transition[outageState]{s.stateAfterOutage(active, byte(i), replicaMasks), o.Rate})
-		case at == 0 || at > 0 && !s.SerialRepair:
+			transitions = append(transitions, stateTransition[outageState]{s.stateAfterOutage(active, byte(i), replicaMasks), o.Rate})
+		case at >= 0:
 			next := outageState{active: string(slices.Delete(slices.Clone(active), at, at+1))}
-			transitions = append(transitions, Transition[outageState]{next, float64(Year) / float64(o.MeanDuration)})
+			transitions = append(transitions, stateTransition[outageState]{next, float64(Year) / float64(o.MeanDuration)})
 		}
 	}
 	return transitions
@@ -57,9 +57,7 @@ func (s ReplicaSet) transitions(state outageState, replicaMasks []uint64) []Tran
 // stateAfterOutage returns the state that results when one more outage starts.
 func (s ReplicaSet) stateAfterOutage(active []byte, outage byte, replicaMasks []uint64) outageState {
 	next := append(slices.Clone(active), outage)
-	if !s.SerialRepair {
-		slices.Sort(next)
-	}
+	slices.Sort(next)
 	down := uint64(0)
 	for _, o := range next {
 		down |= replicaMasks[o]

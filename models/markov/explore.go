@@ -1,15 +1,15 @@
 package markov
 
-// A Transition is a change to another state that occurs at a given rate.
-type Transition[S any] struct {
+// A stateTransition is a change to another state that occurs at a given rate.
+type stateTransition[S any] struct {
 	To   S
 	Rate float64
 }
 
-// BuildChain builds a Markov chain from a transition function. It numbers the states that are
+// buildChain builds a Markov chain from a transition function. It numbers the states that are
 // reachable from start in order of discovery, so start is state 0. A state without transitions is
 // absorbing. If there are more than maxStates states, it stops and returns complete == false.
-func BuildChain[S comparable](start S, transitions func(S) []Transition[S], maxStates int) (rates RateMatrix, states []S, complete bool) {
+func buildChain[S comparable](start S, transitions func(S) []stateTransition[S], maxStates int) (rates rateMatrix, states []S, complete bool) {
 	states = []S{start}
 	index := map[S]int{start: 0}
 	type edge struct {
@@ -31,7 +31,7 @@ func BuildChain[S comparable](start S, transitions func(S) []Transition[S], maxS
 			edges = append(edges, edge{from, to, transition.Rate})
 		}
 	}
-	rates = make(RateMatrix, len(states))
+	rates = make(rateMatrix, len(states))
 	for i := range rates {
 		rates[i] = make([]float64, len(states))
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// MeanFirstPassageTime returns the mean time to get from one state to another, or +Inf if the chain
+// meanFirstPassageTime returns the mean time to get from one state to another, or +Inf if the chain
 // may never get there.
 //
 // It eliminates states one by one, together with the time spent in them, until only the two remain.
@@ -17,12 +17,12 @@ import (
 // Markov chains, Operations Research 33 (1985); Dayar and Akar, Computing moments of first passage
 // times to a subset of states in Markov chains, SIAM Journal on Matrix Analysis and Applications 27
 // (2005).
-func (r RateMatrix) MeanFirstPassageTime(from, to int) float64 {
+func (r rateMatrix) meanFirstPassageTime(from, to int) float64 {
 	r.mustBeValid()
 	if from == to {
 		return 0
 	}
-	rates := make(RateMatrix, len(r))
+	rates := make(rateMatrix, len(r))
 	time := make([]float64, len(r))
 	remaining := make([]int, len(r)) // states that are not yet eliminated
 	for i := range r {

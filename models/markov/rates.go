@@ -11,22 +11,22 @@ import (
 	"math"
 )
 
-// A RateMatrix is a continuous-time Markov chain. Element [i][j] is the transition rate from state
+// A rateMatrix is a continuous-time Markov chain. Element [i][j] is the transition rate from state
 // i to state j, in any unit of time. The diagonal is ignored.
 //
 // Its computations use no subtraction, so a result of 1e-16 has as many correct digits as one of
 // 0.1.
-type RateMatrix [][]float64
+type rateMatrix [][]float64
 
 // mustBeValid panics unless the matrix is square and its rates are finite and non-negative.
-func (r RateMatrix) mustBeValid() {
+func (r rateMatrix) mustBeValid() {
 	for i, row := range r {
 		if len(row) != len(r) {
-			panic(fmt.Sprintf("chain: state %d has rates to %d of %d states", i, len(row), len(r)))
+			panic(fmt.Sprintf("markov: state %d has rates to %d of %d states", i, len(row), len(r)))
 		}
 		for j, rate := range row {
 			if i != j && !(rate >= 0 && rate <= math.MaxFloat64) {
-				panic(fmt.Sprintf("chain: the rate from state %d to %d is %g", i, j, rate))
+				panic(fmt.Sprintf("markov: the rate from state %d to %d is %g", i, j, rate))
 			}
 		}
 	}

@@ -12,14 +12,10 @@ import (
 const Year = 8760 * time.Hour
 
 // A ReplicaSet describes the replicas of a partition, numbered from 0, and the outages that affect
-// them. The set is lost when all replicas are down at once.
+// them. Each outage ends independently. The set is lost when all replicas are down at once.
 type ReplicaSet struct {
 	ReplicaCount int
 	Outages      []Outage
-	// SerialRepair means that outages are repaired one at a time, in the order in which they began,
-	// for example because re-replication shares one network. Otherwise each outage ends
-	// independently.
-	SerialRepair bool
 }
 
 // An Outage takes down a group of replicas and later restores them together: one replica for a
@@ -36,15 +32,15 @@ type Outage struct {
 // mustBeValid panics if the set or one of its outages is malformed.
 func (s ReplicaSet) mustBeValid() {
 	if s.ReplicaCount < 1 || s.ReplicaCount > 64 || len(s.Outages) > 64 {
-		panic(fmt.Sprintf("chain: a set of %d copies with %d outages", s.ReplicaCount, len(s.Outages)))
+		panic(fmt.Sprintf("markov: a set of %d copies with %d outages", s.ReplicaCount, len(s.Outages)))
 	}
 	for i, o := range s.Outages {
 		if !(o.Rate >= 0 && o.Rate <= math.MaxFloat64) || o.DrawDuration == nil && o.MeanDuration <= 0 || len(o.Replicas) == 0 {
-			panic(fmt.Sprintf("chain: outage %d takes %v at a rate of %g for %v", i, o.Replicas, o.Rate, o.MeanDuration))
+			panic(fmt.Sprintf("markov: outage %d takes %v at a rate of %g for %v", i, o.Replicas, o.Rate, o.MeanDuration))
 		}
 		for _, c := range o.Replicas {
 			if c < 0 || c >= s.ReplicaCount {
-				panic(fmt.Sprintf("chain: outage %d takes copy %d of %d", i, c, s.ReplicaCount))
+				panic(fmt.Sprintf("markov: outage %d takes copy %d of %d", i, c, s.ReplicaCount))
 			}
 		}
 	}

@@ -35,7 +35,7 @@ func BenchmarkCalls(b *testing.B) {
 	var bare sim.Engine
 	gaps := rng.New(1, "bench", "gaps")
 	for range s.engine.Len() {
-		bare.After(gaps.ExpDuration(time.Millisecond), 1, 0, 0)
+		bare.Schedule(bare.Now().Add(gaps.ExpDuration(time.Millisecond)), 1, 0, 0)
 	}
 	var calls, alone time.Duration
 	b.ReportAllocs()

@@ -15,14 +15,8 @@ type curvePosition struct {
 	integral      float64
 }
 
-// Inverse returns the first time at which Integral reaches n, rounded to the nanosecond, or
-// sim.Never if it never does.
-func (u *Curve) Inverse(n float64) sim.Time {
-	t, _ := u.inverseFrom(curvePosition{}, n)
-	return t
-}
-
-// inverseFrom is like Inverse, but starts searching at from and requires n ≥ from.integral. It also
+// inverseFrom returns the first time at which Integral reaches n, rounded to the nanosecond, or
+// sim.Never if it never does. It starts searching at from and requires n ≥ from.integral. It also
 // returns the position of the result.
 func (u *Curve) inverseFrom(from curvePosition, n float64) (sim.Time, curvePosition) {
 	if n > u.totalRecords || len(u.segments) == 0 {

@@ -35,19 +35,3 @@ func explainUnansweredInFlow(set *result.Set, spec *scenario.Spec) (title, why s
 	}
 	return title, fmt.Sprintf("most had no answer from about %s on, when %s requests came a second", formatDuration(since), result.FormatNumber(result.RoundSignificant(total.Mean[first], 2)))
 }
-
-// MostLaggingGroup returns the group with the largest lag in a run (0-based), or nil if no group
-// lagged.
-func MostLaggingGroup(set *result.Set, spec *scenario.Spec, run int) *scenario.Group {
-	var worst *scenario.Group
-	maxLag := 0.0
-	for i := range spec.Groups {
-		g := &spec.Groups[i]
-		if m, found := set.Metric(MetricLag + "{group=" + g.Name + "}"); found {
-			if column := m.Column("max"); run < len(column) && column[run] > maxLag {
-				worst, maxLag = g, column[run]
-			}
-		}
-	}
-	return worst
-}

@@ -25,7 +25,7 @@ func satisfies(value float64, op scenario.Op, limit float64) bool {
 	case scenario.OpNotEqual:
 		return value != limit
 	}
-	panic("check: a comparison without an operator")
+	panic("objectives: a comparison without an operator")
 }
 
 // intervalVerdict evaluates `x op limit` for an x in the interval. It returns Pass if the

@@ -96,7 +96,7 @@ func (s *comparedScenario) chooseSet(stream *rng.Stream) int {
 		}
 		at -= p.Replications
 	}
-	panic("compare: no Set has this replication")
+	panic("verify: no Set has this replication")
 }
 
 // chooseReplications fills chosen with distinct random replications of a Set that has n. If n is

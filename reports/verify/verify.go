@@ -31,7 +31,7 @@ func Compare(inputs []Input) (*Verification, error) {
 // model is as accurate as before and fails when it gets worse.
 func CompareAsGate(inputs []Input, minCoverage float64) (*Verification, error) {
 	if !(minCoverage > 0 && minCoverage <= confidence) {
-		panic(fmt.Sprintf("compare: a gate at a coverage of %g", minCoverage))
+		panic(fmt.Sprintf("verify: a gate at a coverage of %g", minCoverage))
 	}
 	return compareAsGate(inputs, minCoverage, defaultResamples)
 }

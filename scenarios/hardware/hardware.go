@@ -17,7 +17,7 @@ var aws []byte
 func ProfileNames() []string {
 	entries, err := profiles.ReadDir(".")
 	if err != nil {
-		panic("scenarios: embedded hardware profiles: " + err.Error())
+		panic("hardware: embedded hardware profiles: " + err.Error())
 	}
 	names := make([]string, len(entries))
 	for i, entry := range entries {

@@ -205,7 +205,7 @@ func (s Scope) Classify(name, value string) Classification {
 // classifyListed classifies a setting that Kafka defines for the scope, and reports whether a table
 // lists it.
 func (s Scope) classifyListed(name, value string) (c Classification, listed bool) {
-	for _, u := range s.Table().Rejected() {
+	for _, u := range s.RejectedSettings() {
 		if u.Name == name { // any value other than the default has already been rejected
 			return Classification{Status: AssumedValue, Reason: "With another value, " + u.Effect}, true
 		}

@@ -85,8 +85,6 @@ func ConsumerRules(protocol Protocol, c *ConsumerConfig) []Rule {
 	}, append(StreamsRules(&c.Streams), QuotaRules(&c.Quota)...)...)
 }
 
-func rejectedConsumerSettings() []RejectedSetting { return nil }
-
 // DefaultConsumerConfig returns the config of a consumer without explicit settings. In the KIP-848
 // consumer protocol the broker sets the heartbeat interval (group.consumer.heartbeat.interval.ms,
 // GroupCoordinatorConfig.java).

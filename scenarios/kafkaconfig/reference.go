@@ -33,7 +33,7 @@ func WriteReference(out *strings.Builder, scope Scope) {
 // writeUnusedSettings lists the settings of a scope that the models do not use, each with its
 // reason.
 func writeUnusedSettings(out *strings.Builder, scope Scope) {
-	if rejected := scope.Table().Rejected(); len(rejected) > 0 {
+	if rejected := scope.RejectedSettings(); len(rejected) > 0 {
 		out.WriteString("\nThese settings are not modelled, and any other value is an error:\n\n| setting | effect of another value |\n|---|---|\n")
 		for _, u := range rejected {
 			fmt.Fprintf(out, "| `%s=%s` | %s |\n", u.Name, u.Default, u.Effect)

@@ -23,6 +23,20 @@ type RejectedSetting struct {
 	Effect        string // what another value would do
 }
 
+// RejectedSettings returns the rejected settings of the scope. Consumers have none.
+func (s Scope) RejectedSettings() []RejectedSetting {
+	switch s {
+	case BrokerScope:
+		return rejectedBrokerSettings()
+	case TopicScope:
+		return rejectedTopicSettings()
+	case ProducerScope:
+		return rejectedProducerSettings()
+	case ConsumerScope:
+	}
+	return nil
+}
+
 // affectsResults reports whether the given value of the setting would change the results.
 func (r RejectedSetting) affectsResults(value string) bool {
 	if r.Name == "fetch.max.bytes" { // a limit above what consumers request has no effect
@@ -36,7 +50,7 @@ func (r RejectedSetting) affectsResults(value string) bool {
 // rejectionMessage returns the error message for a rejected setting, or "" if the setting is not a
 // rejected one.
 func (s Scope) rejectionMessage(name string) string {
-	for _, r := range s.Table().Rejected() {
+	for _, r := range s.RejectedSettings() {
 		if r.Name == name {
 			defaultValue := r.Default
 			if defaultValue == "" {
@@ -53,7 +67,7 @@ func (s Scope) rejectionMessage(name string) string {
 // where an unknown name counts only if it is an alias, belongs to another scope or looks like a
 // typo.
 func (s Scope) AffectsResults(name, value string, inFile bool) bool {
-	for _, r := range s.Table().Rejected() {
+	for _, r := range s.RejectedSettings() {
 		if r.Name == name {
 			return r.affectsResults(strings.TrimSpace(value))
 		}

@@ -28,7 +28,6 @@ type ScopeTable struct {
 	Name         string // name of the scope in messages
 	SettingNames string // all settings that Kafka 4.3 defines, separated by white space
 	Rules        func() []Rule
-	Rejected     func() []RejectedSetting
 }
 
 // Table returns the setting names and rules of the scope.
@@ -36,10 +35,10 @@ func (s Scope) Table() ScopeTable {
 	return [...]ScopeTable{
 		BrokerScope: {"broker", BrokerSettingNames, func() []Rule {
 			return append(BrokerRules(&BrokerConfig{}), topicDefaultRules(nil, &TopicConfig{})...)
-		}, rejectedBrokerSettings},
-		TopicScope:    {"topic", TopicSettingNames, func() []Rule { return TopicRules(&TopicConfig{}) }, rejectedTopicSettings},
-		ProducerScope: {"producer", ProducerSettingNames, func() []Rule { return ProducerRules(&ProducerConfig{}) }, rejectedProducerSettings},
-		ConsumerScope: {"consumer", ConsumerSettingNames, func() []Rule { return ConsumerRules(Eager, &ConsumerConfig{}) }, rejectedConsumerSettings},
+		}},
+		TopicScope:    {"topic", TopicSettingNames, func() []Rule { return TopicRules(&TopicConfig{}) }},
+		ProducerScope: {"producer", ProducerSettingNames, func() []Rule { return ProducerRules(&ProducerConfig{}) }},
+		ConsumerScope: {"consumer", ConsumerSettingNames, func() []Rule { return ConsumerRules(Eager, &ConsumerConfig{}) }},
 	}[s]
 }
 
@@ -99,7 +98,7 @@ func defaultConfig[C any](rules func(*C) []Rule) C {
 			continue
 		}
 		if err := rule.Set(rule.Default); err != nil {
-			panic("scenarios: the default of " + rule.Name + ": " + err.Error())
+			panic("kafkaconfig: the default of " + rule.Name + ": " + err.Error())
 		}
 	}
 	return config
@@ -221,7 +220,7 @@ func conflictProblem(settings []Setting, names []string, format string, args ...
 			return ValueProblem(s, format, args...)
 		}
 	}
-	panic("scenarios: a conflict between settings of which none is given: " + strings.Join(names, ", "))
+	panic("kafkaconfig: a conflict between settings of which none is given: " + strings.Join(names, ", "))
 }
 
 // NameProblem returns a problem at the position of the setting's name.

@@ -220,7 +220,7 @@ func writeHardwareTable(out *strings.Builder) {
 	for _, name := range hardware.ProfileNames() {
 		text, err := hardware.Profile(name)
 		if err != nil {
-			panic("scenarios: an embedded profile cannot be read: " + err.Error())
+			panic("parse: an embedded profile cannot be read: " + err.Error())
 		}
 		first, _, _ := strings.Cut(strings.ReplaceAll(string(text), "\n# ", " "), "\n")
 		first, _, _ = strings.Cut(strings.TrimPrefix(first, "# "), ". ")

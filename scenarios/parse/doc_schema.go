@@ -2,7 +2,6 @@ package parse
 
 import (
 	"encoding/json"
-	"fmt"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
@@ -63,19 +62,6 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 		out.Required, out.OneOf = nil, []*jsonSchema{{Required: out.Required}, {Required: []string{"from"}}}
 	}
 	return out
-}
-
-// generateSchema returns the contents of the shipped schema.json.
-func generateSchema() ([]byte, error) {
-	var file rawScenario
-	s := scenarioSchema(&file).toJSONSchema()
-	s.Dialect = "https://json-schema.org/draft/2020-12/schema"
-	s.Title = "kafkasim scenario"
-	text, err := json.MarshalIndent(s, "", "  ")
-	if err != nil {
-		return nil, fmt.Errorf("scenarios: schema: %w", err)
-	}
-	return append(text, '\n'), nil
 }
 
 func quantityJSONSchema(kind quantity.Kind) func() *jsonSchema {

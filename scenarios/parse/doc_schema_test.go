@@ -2,6 +2,8 @@ package parse
 
 import (
 	"bytes"
+	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -164,4 +166,17 @@ func readShippedFile(tb testing.TB, path string) []byte {
 		tb.Fatal(err)
 	}
 	return source
+}
+
+// generateSchema returns the contents of the shipped schema.json.
+func generateSchema() ([]byte, error) {
+	var file rawScenario
+	s := scenarioSchema(&file).toJSONSchema()
+	s.Dialect = "https://json-schema.org/draft/2020-12/schema"
+	s.Title = "kafkasim scenario"
+	text, err := json.MarshalIndent(s, "", "  ")
+	if err != nil {
+		return nil, fmt.Errorf("scenarios: schema: %w", err)
+	}
+	return append(text, '\n'), nil
 }

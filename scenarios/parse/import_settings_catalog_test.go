@@ -23,7 +23,7 @@ func classificationTables(scope kafkaconfig.Scope) map[string][]string {
 	for _, name := range slices.Compact(used) { // log.flush.scheduler.interval.ms has two rules
 		tables[name] = append(tables[name], "modelled")
 	}
-	for _, u := range scope.Table().Rejected() {
+	for _, u := range scope.RejectedSettings() {
 		tables[u.Name] = append(tables[u.Name], "rejected")
 	}
 	for _, g := range kafkaconfig.HarmlessGroups() {
@@ -82,7 +82,7 @@ func TestAssumedValuesGiveNoWarning(t *testing.T) {
 	t.Parallel()
 	for _, scope := range allScopes() {
 		var settings []string
-		for _, u := range scope.Table().Rejected() {
+		for _, u := range scope.RejectedSettings() {
 			settings = append(settings, fmt.Sprintf("%s: %q", u.Name, u.Default))
 		}
 		for _, g := range kafkaconfig.UnmodelledGroups() {

@@ -107,7 +107,7 @@ func (n *node) describe() string {
 	case mapNode:
 		return "a map"
 	}
-	panic("scenarios: a node without a kind")
+	panic("parse: a node without a kind")
 }
 
 // describe returns the position as a phrase for messages, such as "in line 3".

@@ -90,7 +90,7 @@ func AllFaultKinds() []FaultKind {
 func (k FaultKind) Traits() FaultTraits {
 	table := AllFaultTraits()
 	if k == 0 || int(k) > len(table) {
-		panic(fmt.Sprintf("scenarios: %d is no kind of fault", k))
+		panic(fmt.Sprintf("scenario: %d is no kind of fault", k))
 	}
 	return table[k-1]
 }

@@ -30,7 +30,7 @@ func catalogMachines() []catalogMachine {
 		Machines []catalogMachine `yaml:"machines"`
 	}
 	if err := yaml.Unmarshal(hardware.AWS(), &catalogue); err != nil {
-		panic("scenarios: embedded catalogue: " + err.Error())
+		panic("scenario: embedded catalogue: " + err.Error())
 	}
 	return catalogue.Machines
 }
@@ -87,7 +87,7 @@ func catalogHardware(name string) (*Hardware, bool) {
 		h.PricePerHour += volumePricePerHour
 	}
 	if problems := append(applyHardware(h, settings), hardwareConflicts(h, nil)...); len(problems) > 0 {
-		panic("scenarios: machine " + name + " of the catalogue: " + problems[0].Message)
+		panic("scenario: machine " + name + " of the catalogue: " + problems[0].Message)
 	}
 	return h, true
 }
@@ -98,7 +98,7 @@ func (m *catalogMachine) volumeSettings() []Setting {
 	rate := func(text string) unit.ByteRate {
 		v, err := quantity.ParseThroughput(text)
 		if err != nil {
-			panic("scenarios: machine " + m.Name + " of the catalogue: " + err.Error())
+			panic("scenario: machine " + m.Name + " of the catalogue: " + err.Error())
 		}
 		return min(v, volumeThroughput)
 	}

@@ -31,17 +31,17 @@ func HardwareByName(name string) (*Hardware, bool) {
 func mustReadHardware(name string) *Hardware {
 	text, err := hardware.Profile(name)
 	if err != nil {
-		panic("scenarios: embedded hardware profile: " + err.Error())
+		panic("scenario: embedded hardware profile: " + err.Error())
 	}
 	var entries yaml.MapSlice
 	if err := yaml.Unmarshal(text, &entries); err != nil {
-		panic("scenarios: hardware profile " + name + ": " + err.Error())
+		panic("scenario: hardware profile " + name + ": " + err.Error())
 	}
 	h := Hardware{Name: name}
 	problems := applyHardware(&h, hardwareSettings(entries))
 	problems = append(problems, hardwareConflicts(&h, nil)...)
 	if len(problems) > 0 {
-		panic("scenarios: hardware profile " + name + ": " + problems[0].Message)
+		panic("scenario: hardware profile " + name + ": " + problems[0].Message)
 	}
 	return &h
 }

@@ -52,7 +52,7 @@ func (s *Spec) ComputeHash() string {
 	// floats.
 	text, err := json.Marshal(&canonical)
 	if err != nil {
-		panic(fmt.Sprintf("scenarios: a spec without a canonical form: %v", err))
+		panic(fmt.Sprintf("scenario: a spec without a canonical form: %v", err))
 	}
 	sum := sha256.Sum256(append([]byte("kafkasim spec 1\n"), text...))
 	return hex.EncodeToString(sum[:])

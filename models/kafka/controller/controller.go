@@ -14,9 +14,6 @@ import (
 // Periods of the active controller's periodic tasks. Each task first runs one period after the
 // controller becomes active (PeriodicTaskControlManager).
 const (
-	// ElectionTaskPeriod is the default of leader.imbalance.check.interval.seconds
-	// and of unclean.leader.election.interval.ms (ReplicationConfigs).
-	ElectionTaskPeriod = 300 * time.Second
 	// TaskRepeatDelay is the delay before a task runs again when it may have work left, because it
 	// fenced a broker or reached the election limit (PeriodicTask.DEFAULT_IMMEDIATE_PERIOD_NS).
 	TaskRepeatDelay = 10 * time.Millisecond
@@ -110,7 +107,7 @@ type Controller struct {
 // It panics if an assignment names a broker twice or one that does not exist.
 func New(config Config, brokers int, partitions []PartitionInfo) *Controller {
 	if config.SessionTimeout <= 0 {
-		panic(fmt.Sprintf("kafka: session timeout %s", config.SessionTimeout))
+		panic(fmt.Sprintf("controller: session timeout %s", config.SessionTimeout))
 	}
 	c := &Controller{
 		config:         config,
@@ -140,15 +137,15 @@ func New(config Config, brokers int, partitions []PartitionInfo) *Controller {
 func (c *Controller) createPartition(p kafka.PartitionID, info *PartitionInfo) {
 	n := len(info.Replicas)
 	if n == 0 || n > kafka.MaxReplicas || info.MinInsyncReplicas < 1 {
-		panic(fmt.Sprintf("kafka: partition %d with %d replicas and min.insync.replicas %d", p, n, info.MinInsyncReplicas))
+		panic(fmt.Sprintf("controller: partition %d with %d replicas and min.insync.replicas %d", p, n, info.MinInsyncReplicas))
 	}
 	for i, b := range info.Replicas {
 		if b < 1 || int(b) > len(c.brokers) {
-			panic(fmt.Sprintf("kafka: partition %d on broker %d of %d", p, b, len(c.brokers)))
+			panic(fmt.Sprintf("controller: partition %d on broker %d of %d", p, b, len(c.brokers)))
 		}
 		for _, other := range info.Replicas[:i] {
 			if other == b {
-				panic(fmt.Sprintf("kafka: partition %d twice on broker %d", p, b))
+				panic(fmt.Sprintf("controller: partition %d twice on broker %d", p, b))
 			}
 		}
 		c.hostedReplicas[b-1] = append(c.hostedReplicas[b-1], hostedReplica{p, kafka.ReplicaIndex(i)})
@@ -170,10 +167,6 @@ func (c *Controller) Broker(b kafka.BrokerID) BrokerState { return c.broker(b).B
 // that has applied every change so far reports it in its heartbeats.
 func (c *Controller) MetadataOffset() int64 { return c.offset }
 
-// Assignment returns the replicas of p, preferred leader first. The caller must not modify the
-// slice.
-func (c *Controller) Assignment(p kafka.PartitionID) []kafka.BrokerID { return c.assignments[p] }
-
 // EffectiveMinISR returns min.insync.replicas of p's topic, capped at its replication factor
 // (getTopicEffectiveMinIsr; KAFKA-15583).
 func (c *Controller) EffectiveMinISR(p kafka.PartitionID) int {
@@ -183,7 +176,7 @@ func (c *Controller) EffectiveMinISR(p kafka.PartitionID) int {
 // broker returns the record of b.
 func (c *Controller) broker(b kafka.BrokerID) *brokerRecord {
 	if b < 1 || int(b) > len(c.brokers) {
-		panic(fmt.Sprintf("kafka: broker %d of %d", b, len(c.brokers)))
+		panic(fmt.Sprintf("controller: broker %d of %d", b, len(c.brokers)))
 	}
 	return &c.brokers[b-1]
 }

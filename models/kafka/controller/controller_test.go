@@ -208,7 +208,7 @@ func (s *controllerFuzzer) step() {
 // alterPartition sends a plausible leader request: a random ISR that contains the leader.
 func (s *controllerFuzzer) alterPartition() []kafka.Change {
 	p := kafka.PartitionID(s.random.IntN(len(s.replayedPartitions)))
-	state, replicas := s.c.Partition(p), s.c.Assignment(p)
+	state, replicas := s.c.Partition(p), s.c.assignments[p]
 	if state.Leader == kafka.NoReplica {
 		return nil
 	}
@@ -259,7 +259,7 @@ func (s *controllerFuzzer) checkInvariants() {
 	leads := make([]int32, len(s.c.brokers))
 	for i := range s.replayedPartitions {
 		p := kafka.PartitionID(i)
-		state, replicas := s.c.Partition(p), s.c.Assignment(p)
+		state, replicas := s.c.Partition(p), s.c.assignments[p]
 		if state != s.replayedPartitions[i] {
 			s.t.Fatalf("partition %d is %+v, its changes say %+v", p, state, s.replayedPartitions[i])
 		}

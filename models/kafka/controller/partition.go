@@ -149,7 +149,8 @@ func (c *Controller) isEligibleISR(request *AlterRequest) bool {
 // ElectPreferred moves leadership back to the preferred replica wherever that replica is eligible,
 // for at most 1000 partitions per call and without an imbalance threshold
 // (maybeBalancePartitionLeaders). This is the auto.leader.rebalance.enable task, which runs every
-// ElectionTaskPeriod. It returns true if it should run again after TaskRepeatDelay.
+// leader.imbalance.check.interval.seconds. It returns true if it should run again after
+// TaskRepeatDelay.
 func (c *Controller) ElectPreferred(out []kafka.Change) (bool, []kafka.Change) {
 	before := len(out)
 	for p, ok := c.imbalanced.next(0); ok; p, ok = c.imbalanced.next(p + 1) {
@@ -163,9 +164,9 @@ func (c *Controller) ElectPreferred(out []kafka.Change) (bool, []kafka.Change) {
 }
 
 // ElectUnclean elects leaders for leaderless partitions whose topic allows unclean elections, at
-// most 1000 per call (maybeElectUncleanLeaders). The task runs every ElectionTaskPeriod and picks
-// up topics that enabled the setting later. It returns true if it should run again after
-// TaskRepeatDelay.
+// most 1000 per call (maybeElectUncleanLeaders). The task runs every
+// unclean.leader.election.interval.ms and picks up topics that enabled the setting later. It
+// returns true if it should run again after TaskRepeatDelay.
 func (c *Controller) ElectUnclean(out []kafka.Change) (bool, []kafka.Change) {
 	before := len(out)
 	for p, ok := c.leaderless.next(0); ok; p, ok = c.leaderless.next(p + 1) {
@@ -197,7 +198,7 @@ type TopicConfig struct {
 // itself trigger one; that takes the next change to the partition, or ElectUnclean.
 func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, out []kafka.Change) []kafka.Change {
 	if topic.First < 0 || topic.First >= topic.End || int(topic.End) > len(c.partitions) || config.MinInsyncReplicas < 1 {
-		panic(fmt.Sprintf("kafka: partitions %d to %d with min.insync.replicas %d", topic.First, topic.End, config.MinInsyncReplicas))
+		panic(fmt.Sprintf("controller: partitions %d to %d with min.insync.replicas %d", topic.First, topic.End, config.MinInsyncReplicas))
 	}
 	before := c.settings[topic.First]
 	after := partitionSettings{config.MinInsyncReplicas, config.UncleanElection}

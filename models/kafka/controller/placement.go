@@ -21,7 +21,7 @@ import (
 // brokers.
 func PlaceReplicas(racks []string, partitions, replicationFactor int, draw func(n int) int) [][]kafka.BrokerID {
 	if replicationFactor < 1 || replicationFactor > len(racks) {
-		panic(fmt.Sprintf("kafka: replication factor %d on %d brokers", replicationFactor, len(racks)))
+		panic(fmt.Sprintf("controller: replication factor %d on %d brokers", replicationFactor, len(racks)))
 	}
 	placer := newRackList(racks, draw)
 	placement := make([][]kafka.BrokerID, partitions)

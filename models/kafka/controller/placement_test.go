@@ -158,7 +158,7 @@ func pseudoRandomDraws() func(int) int {
 
 func TestPlaceReplicasPanicsWithMoreReplicasThanBrokers(t *testing.T) {
 	defer func() {
-		if got := recover(); got != "kafka: replication factor 3 on 2 brokers" {
+		if got := recover(); got != "controller: replication factor 3 on 2 brokers" {
 			t.Errorf("panic %v", got)
 		}
 	}()

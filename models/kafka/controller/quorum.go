@@ -113,7 +113,7 @@ type Quorum struct {
 // at least one voter and at most MaxVoters.
 func NewQuorum(config QuorumConfig, voters []kafka.BrokerID) *Quorum {
 	if len(voters) == 0 || len(voters) > MaxVoters {
-		panic(fmt.Sprintf("kafka: a quorum of %d voters", len(voters)))
+		panic(fmt.Sprintf("controller: a quorum of %d voters", len(voters)))
 	}
 	q := &Quorum{config: config, voters: make([]voter, len(voters)), resignAt: sim.Never, pendingLeader: -1}
 	for i, id := range voters {
@@ -304,5 +304,5 @@ func (q *Quorum) voterIndex(id kafka.BrokerID) int {
 			return i
 		}
 	}
-	panic(fmt.Sprintf("kafka: %d is no voter", id))
+	panic(fmt.Sprintf("controller: %d is no voter", id))
 }

@@ -16,7 +16,7 @@ import (
 func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []kafka.Change) []kafka.Change {
 	old := c.partitions[p]
 	if old.IsReassigning() {
-		panic(fmt.Sprintf("kafka: partition %d is reassigned twice", p))
+		panic(fmt.Sprintf("controller: partition %d is reassigned twice", p))
 	}
 	var order []kafka.ReplicaIndex
 	var target kafka.ReplicaSet

@@ -175,8 +175,8 @@ func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) 
 		state := s.controller.Partition(p)
 		request.LeaderEpoch = kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "leader-epoch", int(state.LeaderEpoch)))
 		request.PartitionEpoch = kafka.PartitionEpoch(kafkatest.NumberArg(t, d, "partition-epoch", int(state.PartitionEpoch)))
-		request.MemberEpochs = make([]kafka.BrokerEpoch, len(s.controller.Assignment(p)))
-		for i, member := range s.controller.Assignment(p) {
+		request.MemberEpochs = make([]kafka.BrokerEpoch, len(s.controller.assignments[p]))
+		for i, member := range s.controller.assignments[p] {
 			request.MemberEpochs[i] = kafka.NoBrokerEpoch
 			for _, b := range kafkatest.BrokersArg(t, d, "isr") {
 				if b == member {
@@ -188,7 +188,7 @@ func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) 
 			}
 		}
 		if d.HasArg("stranger") {
-			request.NewISR = request.NewISR.With(kafka.ReplicaIndex(len(s.controller.Assignment(p))))
+			request.NewISR = request.NewISR.With(kafka.ReplicaIndex(len(s.controller.assignments[p])))
 		}
 	}
 	result, out := s.controller.AlterPartition(request, nil)
@@ -230,7 +230,7 @@ func (s *controllerScript) formatChanges(out []kafka.Change) string {
 
 // formatPartition formats a partition's state using broker ids instead of replica indexes.
 func (s *controllerScript) formatPartition(p kafka.PartitionID, state kafka.PartitionState) string {
-	assignment := s.controller.Assignment(p)
+	assignment := s.controller.assignments[p]
 	name := func(i kafka.ReplicaIndex) string {
 		if i == kafka.NoReplica {
 			return "none"

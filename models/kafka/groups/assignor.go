@@ -66,7 +66,7 @@ func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *Rost
 		}
 		plan.Owners = AssignSticky(roster.Members, topics, protocol == scenario.Cooperative)
 	default:
-		panic(fmt.Sprintf("kafka: no partition assignor %d", assignor))
+		panic(fmt.Sprintf("groups: no partition assignor %d", assignor))
 	}
 	return plan.withMemberIndex()
 }
@@ -117,7 +117,7 @@ func newUnassignedOwners(topics []TopicPartitions) []Owner {
 	total := 0
 	for _, topic := range topics {
 		if topic < 1 {
-			panic(fmt.Sprintf("kafka: a topic of %d partitions", topic))
+			panic(fmt.Sprintf("groups: a topic of %d partitions", topic))
 		}
 		total += int(topic)
 	}

@@ -134,7 +134,7 @@ const (
 // NewGroup returns a group with no coordinator and no members.
 func NewGroup(cfg GroupConfig) *Group {
 	if cfg.InitialRebalanceDelay < 0 {
-		panic(fmt.Sprintf("kafka: initial rebalance delay of %v", cfg.InitialRebalanceDelay))
+		panic(fmt.Sprintf("groups: initial rebalance delay of %v", cfg.InitialRebalanceDelay))
 	}
 	return &Group{
 		cfg:           cfg,
@@ -217,16 +217,6 @@ func (g *Group) HasMember(key MemberKey) bool {
 	return g.findMember(key) >= 0 || g.consumer.find(key) >= 0
 }
 
-// CurrentPlan returns the assignment of the current generation, or nil if there is none. In
-// GroupPreparingRebalance it returns the previous assignment, and in the consumer protocol the
-// target assignment.
-func (g *Group) CurrentPlan() *Plan {
-	if g.usesConsumerProtocol() {
-		return g.consumer.target
-	}
-	return g.plan
-}
-
 // RebalanceCount returns the number of completed rebalances: how often the group became stable
 // (Kafka's metric group-completed-rebalance-count) or, in the consumer protocol, got a new target
 // assignment.
@@ -250,7 +240,7 @@ func (g *Group) OnRequest(now sim.Time, r GroupRequest, out []GroupEffect) []Gro
 	switch r.Kind {
 	case JoinGroup:
 		if r.Subscription == nil {
-			panic("kafka: a JoinGroup without a subscription")
+			panic("groups: a JoinGroup without a subscription")
 		}
 		return g.onJoin(now, r, out)
 	case SyncGroup:
@@ -260,9 +250,9 @@ func (g *Group) OnRequest(now sim.Time, r GroupRequest, out []GroupEffect) []Gro
 	case LeaveGroup:
 		return g.onLeave(now, r, out)
 	case OffsetCommit:
-		panic("kafka: an OffsetCommit goes to OnCommit")
+		panic("groups: an OffsetCommit goes to OnCommit")
 	default:
-		panic(fmt.Sprintf("kafka: group request of kind %d", r.Kind))
+		panic(fmt.Sprintf("groups: group request of kind %d", r.Kind))
 	}
 }
 

@@ -104,7 +104,7 @@ func (g *Group) replaceStaticMember(now sim.Time, r GroupRequest, i int, key Mem
 	case GroupPreparingRebalance:
 		return g.maybeCompleteJoin(now, out)
 	case GroupEmpty, GroupDead, GroupAssigning, GroupReconciling:
-		panic("kafka: a static member in a group without members")
+		panic("groups: a static member in a group without members")
 	}
 	return out
 }

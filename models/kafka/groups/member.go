@@ -125,15 +125,15 @@ type MemberConfig struct {
 func NewMember(cfg MemberConfig) *Member {
 	switch {
 	case cfg.Client != scenario.Java && cfg.Client != scenario.FranzGo:
-		panic(fmt.Sprintf("kafka: no client %d", cfg.Client))
+		panic(fmt.Sprintf("groups: no client %d", cfg.Client))
 	case cfg.Protocol < scenario.Eager || cfg.Protocol > scenario.ConsumerProtocol:
-		panic(fmt.Sprintf("kafka: no group protocol %d", cfg.Protocol))
+		panic(fmt.Sprintf("groups: no group protocol %d", cfg.Protocol))
 	case cfg.Protocol == scenario.Cooperative && cfg.Assignor != scenario.StickyAssignor:
-		panic("kafka: the cooperative protocol needs the sticky assignor")
+		panic("groups: the cooperative protocol needs the sticky assignor")
 	case cfg.HeartbeatInterval <= 0 || cfg.HeartbeatInterval >= cfg.SessionTimeout:
-		panic(fmt.Sprintf("kafka: heartbeat interval %v with a session of %v", cfg.HeartbeatInterval, cfg.SessionTimeout))
+		panic(fmt.Sprintf("groups: heartbeat interval %v with a session of %v", cfg.HeartbeatInterval, cfg.SessionTimeout))
 	case cfg.RebalanceTimeout <= 0 || cfg.RetryBackoff <= 0 || cfg.RetryBackoffMax < cfg.RetryBackoff:
-		panic("kafka: a group member needs positive timeouts and back-offs")
+		panic("groups: a group member needs positive timeouts and back-offs")
 	}
 	m := &Member{cfg: cfg}
 	m.Crash()
@@ -225,7 +225,7 @@ func (m *Member) Crash() {
 // already running.
 func (m *Member) Start(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.isRunning() {
-		panic("kafka: a group member starts twice")
+		panic("groups: a group member starts twice")
 	}
 	m.Crash()
 	m.state = MemberUnjoined

@@ -241,7 +241,7 @@ func (g *Group) OnTimer(now sim.Time, t GroupTimer, out []GroupEffect) []GroupEf
 		}
 		return g.onSessionTimer(now, t, out)
 	default:
-		panic("kafka: a group timer without a kind")
+		panic("groups: a group timer without a kind")
 	}
 }
 

@@ -18,9 +18,6 @@ const NoBatch BatchID = -1
 // request that the producer has abandoned is ignored.
 type ProduceRequestID int64
 
-// NoProduceRequest is the absence of a produce request.
-const NoProduceRequest ProduceRequestID = -1
-
 // NoRecord ends a chain of records.
 const NoRecord = -1
 

@@ -19,7 +19,6 @@ type producerMetadata struct {
 	inFlight           bool           // a metadata request is in flight
 	failures           int32          // consecutive failed requests
 	unchangedResponses int32          // Java: consecutive responses without a newer leader epoch
-	lastRefreshAt      sim.Time       // time of the last response or failure
 	lastSuccessAt      sim.Time       // time of the last response
 	backoffUntil       sim.Time       // earliest time for the next request
 	initialAge         time.Duration  // age that the first response is assumed to have
@@ -123,7 +122,6 @@ func (p *Producer) OnMetadataFailed(now sim.Time, out []Effect) []Effect {
 func (p *Producer) recordMetadataFailure(now sim.Time) {
 	m := &p.metadata
 	m.inFlight, m.needsUpdate = false, true
-	m.lastRefreshAt = now
 	m.failures++
 	m.unchangedResponses = 0
 	backOff := p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, m.failures-1)
@@ -141,11 +139,11 @@ func (p *Producer) OnMetadata(now sim.Time, view []PartitionMetadata, out []Effe
 		return out
 	}
 	if len(view) < p.knownPartitions || len(view) > len(p.acc.partitions) {
-		panic("kafka: a metadata view has a number of partitions that the topic never has")
+		panic("producer: a metadata view has a number of partitions that the topic never has")
 	}
 	p.acc.freeRetiredBatches()
 	m.received, m.inFlight, m.failures = true, false, 0
-	m.lastRefreshAt, m.lastSuccessAt = now, now.Add(-m.initialAge)
+	m.lastSuccessAt = now.Add(-m.initialAge)
 	m.initialAge = 0
 	p.knownPartitions = len(view)
 	if p.client == scenario.FranzGo {

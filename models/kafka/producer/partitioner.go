@@ -89,7 +89,7 @@ func (k *partitionPicker) pickJava() int32 {
 			return int32(part)
 		}
 	}
-	panic("kafka: no partition was picked")
+	panic("producer: no partition was picked")
 }
 
 // queueStats returns the number of partitions with the given rank, their longest queue and their
@@ -218,7 +218,7 @@ func (k *partitionPicker) rank(part int32) int {
 		}
 		return 0
 	}
-	panic("kafka: unknown partitioner")
+	panic("producer: unknown partitioner")
 }
 
 func (k *partitionPicker) bestRank() int {

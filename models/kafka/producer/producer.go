@@ -87,10 +87,10 @@ type Producer struct {
 // Spec cannot produce.
 func New(o Options) *Producer {
 	if o.Partitions < 1 || o.Brokers < 1 {
-		panic(fmt.Sprintf("kafka: a producer needs partitions and brokers, got %d and %d", o.Partitions, o.Brokers))
+		panic(fmt.Sprintf("producer: a producer needs partitions and brokers, got %d and %d", o.Partitions, o.Brokers))
 	}
 	if o.Config.MaxInFlight < 1 || o.Config.BatchSize < 1 || o.Config.Acks == 0 || o.Client == 0 || o.Partitioner == 0 {
-		panic(fmt.Sprintf("kafka: incomplete producer options %+v", o))
+		panic(fmt.Sprintf("producer: incomplete producer options %+v", o))
 	}
 	p := &Producer{
 		config: &o.Config, client: o.Client, partitioner: o.Partitioner, rng: o.Stream, knownPartitions: o.KnownPartitions,

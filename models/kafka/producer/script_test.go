@@ -267,13 +267,13 @@ func (s *producerScript) respond(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	serial := 0
 	d.ScanArgs(t, "request", &serial)
-	id := NoProduceRequest
+	id := ProduceRequestID(-1)
 	for i := range s.p.connections.requests {
 		if r := &s.p.connections.requests[i]; r.inFlight && int64(r.id)>>32 == int64(serial) {
 			id = r.id
 		}
 	}
-	if id == NoProduceRequest {
+	if id < 0 {
 		s.logf("no request %d is in flight", serial)
 		return
 	}

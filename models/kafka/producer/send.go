@@ -100,16 +100,6 @@ func (p *Producer) sendRequest(now sim.Time, id kafka.BrokerID, d drainedBatches
 	return out
 }
 
-// RequestBatches returns the first batch of a request in flight, or NoBatch if the producer has
-// abandoned the request. The other batches follow through Batch.Next.
-func (p *Producer) RequestBatches(r ProduceRequestID) BatchID {
-	slot := p.connections.findRequest(r)
-	if slot == noRequest {
-		return NoBatch
-	}
-	return p.connections.requests[slot].firstBatch
-}
-
 // OnProduceResponse delivers the response to a request. results has one entry per batch, in request
 // order. Responses to abandoned requests are ignored.
 func (p *Producer) OnProduceResponse(now sim.Time, r ProduceRequestID, results []BatchResult, out []Effect) []Effect {
@@ -118,7 +108,7 @@ func (p *Producer) OnProduceResponse(now sim.Time, r ProduceRequestID, results [
 		return out
 	}
 	if len(results) != int(p.connections.requests[slot].batchCount) {
-		panic("kafka: a produce answer has another number of results than its request has batches")
+		panic("producer: a produce answer has another number of results than its request has batches")
 	}
 	p.acc.freeRetiredBatches()
 	broker := p.connections.requests[slot].broker

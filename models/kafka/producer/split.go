@@ -13,7 +13,7 @@ import (
 func (p *Producer) splitJava(q *producerPartition, id BatchID, records []Record, out []Effect) []Effect {
 	big := p.acc.batches[id]
 	if len(records) != int(big.Count) {
-		panic(fmt.Sprintf("kafka: a batch of %d records is split, and the answer lists %d", big.Count, len(records)))
+		panic(fmt.Sprintf("producer: a batch of %d records is split, and the answer lists %d", big.Count, len(records)))
 	}
 	size := p.acc.splitSize(&big, records)
 	piece, older, before := NoBatch, id, p.acc.requeuePredecessor(q, &big)
