@@ -14,7 +14,7 @@ func TestReferenceDocIsUpToDate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "# Every key of a scenario\n\nGenerated from the tables that the parser reads files with (`GOLDEN=update go test ./scenarios -run Reference`).\n" +
+	want := "# Every key of a scenario\n\nGenerated from the tables that the parser reads files with (`GOLDEN=update go test ./scenarios/parse -run Reference`).\n" +
 		"`kafkasim schema PATH` prints a part of it, as in `kafkasim schema faults.kind`. [scenarios.md](scenarios.md) explains with examples.\n" +
 		"An autoscaler's keys may be in camelCase too, as KEDA and Kubernetes have them.\n\n" + text
 	const page = "../../docs/reference.md"
