@@ -19,7 +19,7 @@ import (
 	"strconv"
 )
 
-var theBug, _ = strconv.Atoi(os.Getenv("` + bugEnvVar + `"))
+var activeBug, _ = strconv.Atoi(os.Getenv("` + bugEnvVar + `"))
 `
 
 const bugEnvVar = "KAFKASIM_BUG"
@@ -43,7 +43,7 @@ func injectMutations(source string, bugs map[int]mutation) (packageName, text st
 	var insertions []insertion
 	for number, m := range bugs {
 		if n := strings.Count(source, m.old); n != 1 {
-			return "", "", fmt.Errorf("%s has the old text %d times, not once; bring the table in step:\n%s", m.file, n, m.old)
+			return "", "", fmt.Errorf("%s contains the old text %d times, want 1; update mutations_test.go:\n%s", m.file, n, m.old)
 		}
 		first := strings.Index(source, m.old)
 		last := first + len(m.old)
@@ -57,7 +57,7 @@ func injectMutations(source string, bugs map[int]mutation) (packageName, text st
 		}
 		name := fmt.Sprintf("%sWithBug%d", f.Name.Name, number)
 		insertions = append(insertions,
-			insertion{offset(f.Body.Lbrace) + 1, fmt.Sprintf("\n\tif theBug == %d {\n%s\n\t}\n", number, forwardingCall(f, name))},
+			insertion{offset(f.Body.Lbrace) + 1, fmt.Sprintf("\n\tif activeBug == %d {\n%s\n\t}\n", number, forwardingCall(f, name))},
 			insertion{len(source), "\n" + source[offset(f.Pos()):offset(f.Name.Pos())] + name +
 				source[offset(f.Name.End()):first] + m.new + source[last:offset(f.End())] + "\n"})
 	}

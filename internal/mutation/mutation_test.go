@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,16 +22,53 @@ func TestEachMutationMatchesSourceExactlyOnce(t *testing.T) {
 	for _, m := range mutations() {
 		text, err := os.ReadFile(filepath.Join("../..", m.file))
 		if n := strings.Count(string(text), m.old); err != nil || n != 1 {
-			t.Errorf("%s: its text is there %d times in %s (%v)", m.description, n, m.file, err)
+			t.Errorf("%s: the old text occurs %d times in %s, want 1 (read error: %v)", m.description, n, m.file, err)
 		}
 	}
+}
+
+// Every alternative in a test pattern must match a test function, so that renaming a test is
+// detected in normal mode. Subtest names are checked only by TestEveryMutationIsCaught.
+func TestEachPatternMatchesATest(t *testing.T) {
+	namesByPackage := map[string][]string{}
+	for _, m := range mutations() {
+		if namesByPackage[m.pkg] == nil {
+			namesByPackage[m.pkg] = listTests(t, filepath.Join("../..", m.pkg))
+		}
+		for alternative := range strings.SplitSeq(m.testPattern, "|") {
+			topLevel, _, _ := strings.Cut(alternative, "/")
+			if !slices.ContainsFunc(namesByPackage[m.pkg], regexp.MustCompile(topLevel).MatchString) {
+				t.Errorf("%s: %s matches no test in %s", m.description, topLevel, m.pkg)
+			}
+		}
+	}
+}
+
+// listTests returns the names of the test functions in dir.
+func listTests(t *testing.T, dir string) (names []string) {
+	t.Helper()
+	paths, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	declaration := regexp.MustCompile(`\nfunc (Test\w+)\(\w+ \*testing\.T\)`)
+	for _, path := range paths {
+		source, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range declaration.FindAllSubmatch(source, -1) {
+			names = append(names, string(match[1]))
+		}
+	}
+	return names
 }
 
 // TestEveryMutationIsCaught activates each mutation in turn and runs the tests that must catch it.
 // It fails if they pass.
 func TestEveryMutationIsCaught(t *testing.T) {
 	if !effort.ByTestMode(false, false, true) {
-		t.Skip("this builds the tests of the models again, and has some search for minutes: make long")
+		t.Skip("rebuilds the model tests and takes several minutes; run it with make long")
 	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -46,14 +84,16 @@ func TestEveryMutationIsCaught(t *testing.T) {
 			output, err := m.runTests(t.Context(), root, binDir, number+1)
 			var failed *exec.ExitError
 			switch {
+			case strings.Contains(output, "no tests to run"):
+				t.Errorf("%s matches no test in %s", m.testPattern, m.pkg)
 			case err == nil:
-				t.Errorf("nobody noticed that %s (%s in %s)", m.description, m.testPattern, m.pkg)
+				t.Errorf("the bug was not caught: %s (%s in %s)", m.description, m.testPattern, m.pkg)
 			case !errors.As(err, &failed):
 				t.Fatalf("the tests did not run: %v", err)
 			case !strings.Contains(output, "--- FAIL"):
-				t.Errorf("the tests broke before they could notice that %s:\n%s", m.description, output)
+				t.Errorf("the test binary exited without reporting a test failure (%s):\n%s", m.description, output)
 			default:
-				t.Logf("noticed: %s", firstFailureMessage(output))
+				t.Logf("caught: %s", firstFailureMessage(output))
 			}
 		})
 	}
@@ -62,7 +102,7 @@ func TestEveryMutationIsCaught(t *testing.T) {
 			t.Parallel()
 			m := mutation{pkg: pkg, testPattern: run[1:], swarmHours: "0.2"}
 			if output, err := m.runTests(t.Context(), root, binDir, 0); err != nil {
-				t.Errorf("without a bug: %v\n%s", err, output)
+				t.Errorf("the tests fail with no bug active: %v\n%s", err, output)
 			}
 		})
 	}
@@ -115,7 +155,7 @@ func buildMutatedTests(t *testing.T, root string, bugs []mutation) (binDir strin
 			t.Fatal(err)
 		}
 		write(path, mutated)
-		write(filepath.Join(filepath.Dir(path), "the_bug.go"), fmt.Sprintf(bugSelectorSource, name))
+		write(filepath.Join(filepath.Dir(path), "active_bug.go"), fmt.Sprintf(bugSelectorSource, name))
 	}
 	text, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
@@ -130,7 +170,7 @@ func buildMutatedTests(t *testing.T, root string, bugs []mutation) (binDir strin
 	command := exec.CommandContext(t.Context(), "go", args...)
 	command.Dir = root
 	if output, err := command.CombinedOutput(); err != nil {
-		t.Fatalf("the tests cannot be built with the bugs in them: %v\n%s", err, output)
+		t.Fatalf("the mutated tests do not compile: %v\n%s", err, output)
 	}
 	return dir
 }
