@@ -62,6 +62,7 @@ func TestExplanationsThatOnceFailed(t *testing.T) {
 	effort.Slow(t)
 	for _, seed := range []uint64{
 		1053, // the lost record is the copy in a retry topic
+		1091, // a restarted producer has no metadata, and max.block.ms is 0
 		1313, // the network partition is one of more steps than are shown
 		1326, // a cooperative franz-go member misses a rebalance
 	} {

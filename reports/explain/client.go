@@ -57,6 +57,10 @@ func (t *teller) lostBuffer(id int32) {
 	switch {
 	case drop.Why == story.NoMetadata:
 		t.step(drop.At, "dropped: no broker has told the client who leads within max.block.ms (%s)", patience(c.MaxBlock))
+		if _, isWaiting := t.oldest(drop.Producer, drop.At); !isWaiting {
+			t.explainNoMetadata(&drop)
+			return
+		}
 	case wait > 0:
 		t.step(drop.At, "dropped: there was no room for %s (max.block.ms): %s", span(wait), held)
 	default:

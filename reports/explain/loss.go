@@ -29,7 +29,11 @@ func (t *teller) lost(end story.End) bool {
 		title("was acknowledged, and then gone from the log")
 		t.lostAcked(id)
 	case story.LostBuffer:
-		title("found no room in its client's buffer and was dropped")
+		if drop, found := t.dropOf(id); found && drop.Why == story.NoMetadata {
+			title("was dropped because its producer had no metadata")
+		} else {
+			title("found no room in its client's buffer and was dropped")
+		}
 		t.lostBuffer(id)
 	case story.LostExpired:
 		if r := &t.Records[id]; r.Batch >= 0 && t.Batches[r.Batch].TimedOut {

@@ -1,0 +1,31 @@
+package explain
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/result/story"
+)
+
+const classNoMetadata = "no metadata"
+
+// explainNoMetadata explains a record that was dropped because its producer instance had not yet
+// received any metadata for the topic.
+func (t *teller) explainNoMetadata(drop *story.Drop) {
+	producer := t.producerOf(drop.Record)
+	limit := patience(producer.Config.MaxBlock)
+	lastDrop := drop.At
+	for i := range t.Drops {
+		if d := &t.Drops[i]; d.Producer == drop.Producer && d.Why == story.NoMetadata {
+			lastDrop = max(lastDrop, d.At)
+		}
+	}
+	t.told.Class = classNoMetadata
+	t.told.Why = fmt.Sprintf("producer %s had no metadata for its topic after it started, and send() waits at most max.block.ms (%s) for it", producer.Name, limit)
+	t.rule("A producer needs the topic's metadata before it can buffer a record. send() waits up to max.block.ms ("+limit+") for it, and then fails.",
+		"clients/.../producer/KafkaProducer.java, waitOnMetadata")
+	// Twice the observed wait leaves a margin for other runs.
+	wait := max(time.Second, 2*(lastDrop-t.Records[drop.Record].At))
+	t.cure(fmt.Sprintf("a longer max.block.ms than %s, so that send() waits for the first metadata", limit),
+		"the application blocks until a broker responds", producerSetting(producer, "max.block.ms", wait))
+}
