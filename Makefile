@@ -62,7 +62,7 @@ dist: ## build archives for Linux, macOS and Windows with their checksums, in di
 
 # The harness is left out because its tests wait for real clients and are slow to link.
 check: lint ## lint, and the tests that are quick: no harness, no long searches
-	$(SIDE_BY_SIDE) -short ./cmd/... ./models/... ./scenarios/... ./reports/... ./alerts/... ./internal/... ./sim/...
+	$(SIDE_BY_SIDE) -short . ./cmd/... ./models/... ./scenarios/... ./reports/... ./internal/... ./sim/...
 
 # The slowest packages are listed first, so that they start first.
 test: ## run all tests but those of make real

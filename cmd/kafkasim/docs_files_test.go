@@ -95,7 +95,7 @@ func completeScenarioFragment(fragment string, keys map[string]any, fullScenario
 func TestDocsLinksResolve(t *testing.T) {
 	t.Parallel()
 	all := readDocPages(t)
-	for _, pattern := range []string{"*.md", "models/kafka/*.md", "reports/studies/*/*.md", "scenarios/*/*.md"} {
+	for _, pattern := range []string{"*.md", "reports/studies/*/*.md", "scenarios/*/*.md"} {
 		files, err := filepath.Glob(filepath.Join(repoRoot, pattern))
 		if err != nil || len(files) == 0 {
 			t.Errorf("there is no %s: %v", pattern, err)

@@ -30,7 +30,11 @@ func (t *explainer) explainLoss(outcome eventlog.RecordOutcome) bool {
 		title("was acknowledged, and then gone from the log")
 		t.explainAckedLoss(id)
 	case eventlog.LostBuffer:
-		title("found no room in its client's buffer and was dropped")
+		if drop, found := t.findDrop(id); found && drop.Reason == eventlog.NoMetadata {
+			title("was dropped because its producer had no metadata")
+		} else {
+			title("found no room in its client's buffer and was dropped")
+		}
 		t.explainBufferLoss(id)
 	case eventlog.LostExpired:
 		if r := &t.Records[id]; r.Batch >= 0 && t.Batches[r.Batch].TimedOut {

@@ -57,6 +57,10 @@ func (t *explainer) explainBufferLoss(id int32) {
 	switch {
 	case drop.Reason == eventlog.NoMetadata:
 		t.addStep(drop.At, "dropped: no broker has told the client who leads within max.block.ms (%s)", formatTimeout(c.MaxBlock))
+		if _, isWaiting := t.oldestPendingRecord(drop.Producer, drop.At); !isWaiting {
+			t.explainNoMetadata(&drop)
+			return
+		}
 	case wait > 0:
 		t.addStep(drop.At, "dropped: there was no room for %s (max.block.ms): %s", formatDuration(wait), held)
 	default:
