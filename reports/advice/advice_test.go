@@ -263,7 +263,9 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 	}
 }
 
-// A day takes its times from runs of a few brokers, and nearly all its time. The search takes fewer of them.
+// The flow model spends nearly all its time on sampling incidents. The search for fixes must sample
+// fewer than the scenario itself. It can come close, because confirming a change to a broker setting
+// samples the incidents of the confirmation runs again.
 func TestSearchTakesLessThanItsDay(t *testing.T) {
 	t.Parallel()
 	for _, name := range effort.Choose(nil, []string{"netflix-day"}, []string{"netflix-day", "keystone-day", "critical-data-with-a-standby"}) {
@@ -279,7 +281,7 @@ func TestSearchTakesLessThanItsDay(t *testing.T) {
 		if err := lab.Explain(t.Context(), spec, set); err != nil {
 			t.Fatal(err)
 		}
-		if more := simulated.Load() - before; more > before/2 {
+		if more := simulated.Load() - before; more >= before {
 			t.Errorf("%s has simulated %d runs, and %d more to find what helps", name, before, more)
 		}
 	}

@@ -157,6 +157,8 @@ func why(class string) string {
 		return "the brokers that held the records were not back when the run ended"
 	case "taken for a duplicate":
 		return "the leader took the records for a batch that the client had given up earlier"
+	case classNoMetadata:
+		return "a producer had just started, and max.block.ms expired before it received the topic's metadata"
 	case "too large":
 		return "records were larger than max.request.size or the topic's max.message.bytes"
 	case "refused":

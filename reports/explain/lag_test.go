@@ -19,7 +19,7 @@ func TestLagHasItsReason(t *testing.T) {
 		"hot-partition-keyed":    "times as many records as the mean partition, too many for one member",
 		"consumer-stuck":         "on readers took 20,000 times as long to process a record",
 		"follower-kill-acks-1":   "that counted as in sync did not respond for 8",
-		"netflix-incident-cured": "had fewer replicas in sync than min.insync.replicas for",
+		"netflix-incident-cured": "the replication factor of playback (2) equals min.insync.replicas",
 		"never-woken":            "readers had no member for 300 s",
 		"poison-record":          "fails each time it is processed",
 		// Days

@@ -21,7 +21,6 @@ func (t *teller) explainNoMetadata(drop *story.Drop) {
 		}
 	}
 	t.told.Class = classNoMetadata
-	t.told.Why = fmt.Sprintf("producer %s had no metadata for its topic after it started, and send() waits at most max.block.ms (%s) for it", producer.Name, limit)
 	t.rule("A producer needs the topic's metadata before it can buffer a record. send() waits up to max.block.ms ("+limit+") for it, and then fails.",
 		"clients/.../producer/KafkaProducer.java, waitOnMetadata")
 	// Twice the observed wait leaves a margin for other runs.
